@@ -44,6 +44,8 @@ export interface RequestRecord {
    * the `settledIndex` and `pauseStartMs` of that replica.
    */
   readonly arrivals: { readonly replica: number; readonly zxid: number; readonly replicaZxid: number; readonly pauseStartMs: number }[];
+  /** The zxid that every attempt of a unary write names, if any. No replica may then mistake a late attempt for a new write. */
+  readonly zxidBeforeFirstAttempt?: number;
   /** True if the session ended or the caller gave up before a response arrived. The outcome is then unknown. */
   abandoned: boolean;
 }

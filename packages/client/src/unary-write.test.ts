@@ -10,6 +10,7 @@ jest.useFakeTimers(eventLoopTime);
 
 type Handler = (done: sendUnaryData<Buffer>) => void;
 
+const SYNCED_ZXID = 41;
 const servers: Server[] = [];
 
 afterEach(() => {
@@ -29,6 +30,7 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
     {
       remove: (call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) => {
         requestIds.push(Buffer.from(splitUnary('delete', call.request)?.requestId ?? []).toString('hex'));
+        expect(splitUnary('delete', call.request)?.zxidBeforeFirstAttempt).toBe(SYNCED_ZXID);
         const handler = handlers.length > 1 ? handlers.shift() : handlers[0];
         handler?.(done);
       },
@@ -36,8 +38,14 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
   );
   const info = asBuffer(new FakeServer().info());
   server.addService(
-    { info: { path: methods.serverInfo, requestStream: false, responseStream: false, ...codec } },
-    { info: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, info) },
+    {
+      info: { path: methods.serverInfo, requestStream: false, responseStream: false, ...codec },
+      sync: { path: '/grove.v1.CoordinationService/Sync', requestStream: false, responseStream: false, ...codec },
+    },
+    {
+      info: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, info),
+      sync: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, Buffer.of(15 << 3, SYNCED_ZXID)),
+    },
   );
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>

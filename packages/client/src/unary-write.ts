@@ -91,7 +91,7 @@ const PAUSE_MS_MAX = 1_000;
 
 /**
  * Performs one write using unary calls, without opening a session. It retries across the endpoints with the same request ID until the
- * outcome is known or `timeoutMs` (default: 30,000) elapses. The write takes effect at most once while the cluster retains that ID.
+ * outcome is known or `timeoutMs` (default: 30,000) elapses. The write takes effect at most once, however late an attempt arrives.
  * @throws {@link GroveError} The write's own error, WRONGCLUSTER, or OUTCOMEUNKNOWN if an attempt may have been applied. Such a write can
  * still take effect after later reads and writes; see docs/reference/guarantees.md#unknown-outcomes.
  */
@@ -105,16 +105,18 @@ export async function writeOnce(
   const { signal, clientName } = options;
   const { endpoints: addresses, chroot } = splitEndpoints(endpoints, options.chroot);
   const write = namingBadField(operation, () => writeOf(operation));
-  const request = namingBadField(operation, () =>
-    encodeUnaryRequest(chroot?.operationToServer(write) ?? write, {
-      sessionId: options.session?.sessionId ?? 0,
-      sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
-      linearizable: false,
-      minZxid: 0,
-      requestId: options.requestId ?? randomBytes(REQUEST_ID_BYTES),
-      credentials: options.identities ?? [],
-    }),
-  );
+  const call = {
+    sessionId: options.session?.sessionId ?? 0,
+    sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
+    linearizable: false,
+    minZxid: 0,
+    requestId: options.requestId ?? randomBytes(REQUEST_ID_BYTES),
+    credentials: options.identities ?? [],
+  };
+  const encode = (zxidBeforeFirstAttempt: number): Uint8Array =>
+    namingBadField(operation, () => encodeUnaryRequest(chroot?.operationToServer(write) ?? write, { ...call, zxidBeforeFirstAttempt }));
+  // Encoding reports a bad argument before any call. The zxid is added before the first attempt.
+  let request = encode(0);
   const path = 'path' in operation ? operation.path : '';
   const credentials = channelCredentials(options);
   const cluster = pinnedCluster(options.clusterId);
@@ -124,7 +126,7 @@ export async function writeOnce(
   let isInFlight = false;
   /** Like `isUnknown`, but ignores attempts that could not connect. */
   let wasDelivered = false;
-  let isLevelUnchecked = true;
+  let isPrepared = false;
   try {
     for (let attempt = 0; ; attempt += 1) {
       const endpoint = addresses[attempt % addresses.length];
@@ -137,9 +139,12 @@ export async function writeOnce(
         Date.now() + (options.attemptTimeoutMs ?? ATTEMPT_MS + Math.floor(request.length / UPLOAD_BYTES_PER_MS)),
       );
       try {
-        if (isLevelUnchecked && !isKnownSupported(endpoint))
-          await unlessSilent(checkLevel(replica, deadlineMs, path, signal), replica, path);
-        isLevelUnchecked = false;
+        if (!isPrepared) {
+          if (!isKnownSupported(endpoint)) await unlessSilent(checkLevel(replica, deadlineMs, path, signal), replica, path);
+          const sync = asBuffer(encodeUnaryRequest({ type: 'sync', path: '/' }, call));
+          request = encode((await unlessSilent(send(replica, 'sync', sync, deadlineMs, path, signal), replica, path)).zxid);
+          isPrepared = true;
+        }
         // If the connection fails, so does the call below, with the cause in its message.
         const connecting = (): Promise<boolean> =>
           connected(replica.channel, endpoint, deadlineMs).then(
@@ -159,7 +164,7 @@ export async function writeOnce(
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;
         if (foreignInARow >= addresses.length && !isUnknown) throw error;
-        const mayApply = error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isMisdirected && !isLevelUnchecked;
+        const mayApply = error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isMisdirected && isPrepared;
         isUnknown ||= mayApply;
         wasDelivered ||= mayApply && isConnected;
         const round = Math.floor(attempt / addresses.length);

@@ -283,6 +283,8 @@ describe('unary calls', () => {
       { scheme: '', credential: new Uint8Array(0) },
     ],
     allowReadOnly: true,
+    zxidBeforeFirstAttempt: 11,
+    lockSessionId: 2 ** 41,
   };
 
   test.each(seeds)('a unary request yields the same operation bytes as a Session stream request (seed %d)', (seed) => {

@@ -360,24 +360,6 @@ describe('grove backup restore', () => {
     await client.close();
   });
 
-  test('restores a large sequence counter only if the znode has a sequential child', async () => {
-    const driver = new TreeDriver();
-    const churn = (path: string): void => {
-      driver.create(path);
-      for (let n = 0; n < 10_010; n++) {
-        driver.create(`${path}/x`);
-        driver.write({ type: 'delete', path: `${path}/x`, version: null });
-      }
-    };
-    churn('/hosts');
-    churn('/jobs');
-    driver.create('/jobs/job-', { sequential: true });
-    fixture.server.snapshot = snapshotOf(driver);
-    await backup(['save', '--force', file]);
-    expect((await backup(['restore', file, '/hosts'])).err).toContain('/hosts may reuse earlier numbers');
-    expect((await backup(['restore', file, '/jobs'])).err).not.toContain('may reuse');
-  }, 30_000);
-
   test('continues after losing the connection midway', async () => {
     fixture.server.breakAfterWrites = 1;
     expect((await backup(['restore', file, '/queue'])).code).toBe(0);

@@ -142,6 +142,7 @@ export class UnaryCaller {
       minZxid: !write && random.chance(0.2) ? this.history.answeredWriteZxidMax : 0,
       sentMs: this.queue.nowMs,
       floorZxid: this.history.answeredWriteZxidMax,
+      ...(write && withId && random.chance(0.5) && { zxidBeforeFirstAttempt: this.history.answeredWriteZxidMax }),
       previousPage,
       answer: null,
       repeats: [],
@@ -156,7 +157,7 @@ export class UnaryCaller {
       minZxid: record.minZxid,
       caller: { identities: [this.address] },
       ...(name !== null && { credentials: [{ scheme: 'digest', credential: bytesOf(`${name}:secret`) }] }),
-      ...(record.requestId !== '' && { requestId: bytesOf(record.requestId) }),
+      ...(record.requestId !== '' && { requestId: bytesOf(record.requestId), zxidBeforeFirstAttempt: record.zxidBeforeFirstAttempt ?? 0 }),
     };
     this.history.requests.push(record);
     this.open++;

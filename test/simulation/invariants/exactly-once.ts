@@ -11,8 +11,9 @@ export function checkExactlyOnce(history: History, replayed: ReplayResult, repor
 }
 
 /**
- * A write with a request ID may be executed again only for an attempt that reached its replica after the ID had been forgotten. No replica
- * can distinguish such an attempt from a new write. An attempt that arrived earlier must have no effect, however long it then waits.
+ * A write with a request ID may be executed again only for an attempt that reached its replica after the ID had been forgotten, and
+ * that names no zxid. No replica can distinguish such an attempt from a new write.
+ * An attempt that arrived earlier must have no effect, however long it then waits.
  */
 function checkRequestIds(history: History, { executions }: ReplayResult, report: Report): void {
   for (const request of history.requests) {
@@ -23,10 +24,10 @@ function checkRequestIds(history: History, { executions }: ReplayResult, report:
       const isLate = request.arrivals.some(
         ({ replica, zxid }) => replica === execution.origin && zxid >= forgottenZxid && zxid < execution.zxid,
       );
-      if (!isLate) {
+      if (!isLate || (request.zxidBeforeFirstAttempt ?? 0) !== 0) {
         report(
           'exactly once',
-          `the write of ${request.client} (${describe(request)}), sent at ${request.sentMs} ms, was executed at zxid ${previous?.zxid} and again at zxid ${execution.zxid}, although it reached replica ${execution.origin} before its ID was forgotten at zxid ${forgottenZxid}`,
+          `the write of ${request.client} (${describe(request)}), sent at ${request.sentMs} ms, was executed at zxid ${previous?.zxid} and again at zxid ${execution.zxid}, although it named an earlier zxid or reached replica ${execution.origin} before its ID was forgotten at zxid ${forgottenZxid}`,
         );
         return;
       }

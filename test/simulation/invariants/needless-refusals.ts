@@ -9,7 +9,7 @@ const POLL_MS = 200;
 
 /**
  * Checks that a write is refused as delayed beyond the retention only if it was. The cluster must have forgotten a request ID that is newer
- * than the state of a replica that received the write.
+ * than the zxid that the write names, or else than the state of a replica that received the write.
  */
 export function checkRefusals(
   history: History,
@@ -19,7 +19,7 @@ export function checkRefusals(
 ): void {
   const recorded = [...executions.values(), storedRefusals].flat();
   for (const { request, zxid } of history.refusals) {
-    const stateZxid = Math.min(...request.arrivals.map(({ replicaZxid }) => replicaZxid));
+    const stateZxid = request.zxidBeforeFirstAttempt || Math.min(...request.arrivals.map(({ replicaZxid }) => replicaZxid));
     const sinceMs = Math.min(commitTimes.appliedMs(stateZxid + 1), ...request.arrivals.map(({ pauseStartMs }) => pauseStartMs)) - POLL_MS;
     if (recorded.some((each) => each.forgottenZxid <= zxid && commitTimes.appliedMs(each.zxid) >= sinceMs)) continue;
     report(

@@ -79,6 +79,8 @@ export class FakeTree {
           znode.aversion++;
           return { type: 'setAcl', stat: this.stat(operation.path, znode) };
         });
+      case 'advanceSequence':
+        return this.onZnode(operation.path, (znode) => ({ type: 'advanceSequence', stat: this.stat(operation.path, znode) }));
       case 'getAcl':
         return this.onZnode(operation.path, (znode) => ({ type: 'getAcl', acl: znode.acl, stat: this.stat(operation.path, znode) }));
       case 'addAuth':

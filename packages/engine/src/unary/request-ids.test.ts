@@ -1,5 +1,7 @@
+import { Feature } from '@grove/tree';
 import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
+import type { UnaryCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -22,10 +24,16 @@ interface Called {
   message: string;
 }
 
-function call(testCluster: TestCluster, replica: number, operation: Operation, requestId: Uint8Array): Called[] {
+function call(
+  testCluster: TestCluster,
+  replica: number,
+  operation: Operation,
+  requestId: Uint8Array,
+  more: Partial<UnaryCall> = {},
+): Called[] {
   const responses: Called[] = [];
   const options = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, requestId };
-  testCluster.replica(replica).engine?.call({ ...options, operation: encodeOperation(operation) }, (bytes) => {
+  testCluster.replica(replica).engine?.call({ ...options, ...more, operation: encodeOperation(operation) }, (bytes) => {
     const kind = operation.type === 'setData' ? 'setData' : 'create';
     const response = answerToUnaryResponse(kind, bytes);
     const result = response?.code === 0 ? decodeUnaryResponse(kind, response.response)?.result : undefined;
@@ -113,8 +121,14 @@ describe('P8', () => {
     return { testCluster, leader, follower: (leader % 3) + 1 };
   }
 
-  function write(testCluster: TestCluster, replica: number, operation: Operation, requestId: Uint8Array): number | undefined {
-    const responses = call(testCluster, replica, operation, requestId);
+  function write(
+    testCluster: TestCluster,
+    replica: number,
+    operation: Operation,
+    requestId: Uint8Array,
+    more: Partial<UnaryCall> = {},
+  ): number | undefined {
+    const responses = call(testCluster, replica, operation, requestId, more);
     testCluster.clock.until(() => responses.length === 1, 20_000);
     return responses[0]?.code;
   }
@@ -161,6 +175,62 @@ describe('P8', () => {
     expect(valueAfterRecovery(testCluster)).toBe(2);
     expect(write(testCluster, follower, set(3), new Uint8Array(16).fill(3))).toBe(0);
   });
+
+  const dated = ({ leader }: TestCluster) => ({ zxidBeforeFirstAttempt: leader?.engine?.status().appliedIndex ?? 0 });
+
+  test('a retry that names an earlier zxid is refused after its ID has expired, and a new write is not', () => {
+    const { testCluster, leader, follower } = started();
+    const before = dated(testCluster);
+    expect(write(testCluster, leader, set(1), id, before)).toBe(0);
+    expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
+    const idle = dated(testCluster);
+    testCluster.clock.run(303_000);
+    write(testCluster, leader, create('/other'), new Uint8Array(0));
+    testCluster.clock.run(1_000);
+    expect(write(testCluster, follower, set(1), id, before)).toBe(ErrorCode.OUTCOMEUNKNOWN);
+    expect(valueAfterRecovery(testCluster)).toBe(2);
+    expect(write(testCluster, follower, set(3), newId(), idle)).toBe(0);
+  });
+
+  test('if the IDs fill their memory, new ones are throttled and none is forgotten early', () => {
+    const testCluster = new TestCluster(1, { memoryMaxBytes: 40_000_000 });
+    testCluster.start();
+    testCluster.untilReady();
+    write(testCluster, 1, create('/k'), new Uint8Array(0));
+    const first = call(testCluster, 1, sequential, id);
+    let accepted = 0;
+    for (let code = 0; code === 0 && accepted < 500_000; accepted += 500) {
+      const batch = Array.from({ length: 500 }, () => call(testCluster, 1, set(0), newId()));
+      testCluster.clock.until(() => batch.every((responses) => responses.length === 1));
+      code = batch.at(-1)?.[0]?.code ?? NaN;
+    }
+    expect(accepted).toBeGreaterThan(101_000);
+    expect(write(testCluster, 1, set(0), newId())).toBe(ErrorCode.THROTTLEDOP);
+    expect(call(testCluster, 1, sequential, id)).toEqual(first);
+    testCluster.clock.run(30_000);
+    expect([write(testCluster, 1, set(0), newId()), write(testCluster, 1, set(0), newId())]).toEqual([0, 0]);
+  }, 120_000);
+
+  test.each([
+    [Feature.lockSession, [0, ErrorCode.LOCKEXPIRED]],
+    [Feature.lockSession - 1, [ErrorCode.UNIMPLEMENTED, ErrorCode.UNIMPLEMENTED]],
+  ])(
+    'P12 at level %i, a write that names a lock session has the results %j before and after that session expires',
+    (featureLevel, codes) => {
+      const testCluster = new TestCluster(3, { featureLevel });
+      testCluster.start();
+      testCluster.untilReady();
+      write(testCluster, 1, create('/k'), new Uint8Array(0));
+      const holder = new TestClient(testCluster).open(1, 4_000);
+      holder.do(create('/lock'));
+      const guard = { lockSessionId: holder.sessionId };
+      const before = write(testCluster, 2, set(1), id, guard);
+      testCluster.clock.run(6_000);
+      expect([before, write(testCluster, 2, set(2), newId(), guard)]).toEqual(codes);
+      expect(write(testCluster, 3, set(1), id, guard)).toBe(before);
+      expect(valueAfterRecovery(testCluster)).not.toBe(2);
+    },
+  );
 
   /** Writes with a new ID every 500 ms, so that after 300 s, IDs are evicted all the time. */
   function age(testCluster: TestCluster, leader: number, ms: number): void {

@@ -64,13 +64,7 @@ const DERIVED: readonly Case[] = [
   ['a parent link', ({ state, row }) => state.store.columns.set(row, Field.parent, 2)],
   ['a list of ephemeral znodes', clear(Field.previousEphemeral)],
   ['the path index', ({ state, row }) => state.store.index.remove(row)],
-  [
-    'a request ID that has been evicted since',
-    ({ state }) => {
-      flip(state.requestIds.heldSegments()[0]?.id(0));
-      state.requestIds.prune(Infinity);
-    },
-  ],
+  ['the index of request IDs', ({ state }) => (state.requestIds as unknown as { buckets: Float64Array }).buckets.fill(-1)],
   ['a count of descendants', ({ state }) => state.store.columns.set(1, Field.descendants, 99)],
   ['the reference count of an ACL', ({ state }) => state.store.acls.retain(1)],
   ['a quota', ({ state }) => Object.assign(state.quotas.get('/a')?.limits ?? {}, { countHard: 11 })],

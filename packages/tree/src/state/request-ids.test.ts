@@ -1,7 +1,9 @@
-import { encodeOperation, EntryKind, ErrorCode, type Operation } from '@grove/wire';
-import { loadSnapshot, TreeDriver, type Applied } from '../testing/tree-driver';
+import { encodeOperation, EntryKind, ErrorCode, RESPONSE_DROPPED, type Operation } from '@grove/wire';
+import { Feature } from '../feature-level';
+import { loadSnapshot, TEST_LIMITS, TreeDriver, type Applied } from '../testing/tree-driver';
+import { Tree } from '../tree';
 import { DigestSum, ItemHasher } from './digest';
-import { REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS, REQUEST_IDS_MAX, RequestIds } from './request-ids';
+import { REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN, REQUEST_IDS_MAX, RequestIds } from './request-ids';
 
 const idOf = (n: number): Uint8Array => new Uint8Array(Int32Array.of(n, n * 3, 7, ~n).buffer);
 const sequential: Operation = { type: 'create', path: '/s-', data: new Uint8Array(0), kind: 'persistent', sequential: true };
@@ -105,7 +107,12 @@ describe('request IDs', () => {
 
   it('are limited by count and size, evicting the oldest first', () => {
     const sum = new DigestSum();
-    const ids = new RequestIds(sum, new ItemHasher(), () => false);
+    const ids = new RequestIds(
+      sum,
+      new ItemHasher(),
+      () => false,
+      () => false,
+    );
     const hash = { low: 1, high: 2 };
     const response = new Int32Array(1);
     for (let n = 0; n < REQUEST_IDS_MAX + 2000; n += 1) ids.append(0, idOf(n), hash, 0, response, 4);
@@ -121,6 +128,50 @@ describe('request IDs', () => {
     expect([audited.low, audited.high]).toEqual([sum.low, sum.high]);
     ids.prune(REQUEST_ID_KEPT_MS);
     expect([ids.count, ids.heldBytes, sum.low, sum.high]).toEqual([0, 0, 0, 0]);
+  });
+
+  describe('from feature level 8', () => {
+    const readLarge: Operation = { type: 'multi', parts: [{ type: 'getData', path: '/large' }] };
+    const limits = { ...TEST_LIMITS, maxDataBytes: 1_000_000 };
+    function begin(): TreeDriver {
+      const driver = new TreeDriver(new Tree(limits));
+      driver.raiseFeatureLevel(Feature.minimumRetention);
+      driver.write({ type: 'create', path: '/large', data: new Uint8Array(1_000_000), kind: 'persistent', sequential: false });
+      return driver;
+    }
+
+    it('outlast the large responses of other writes, which are dropped instead', () => {
+      const driver = begin();
+      const first = driver.write(sequential, { requestId: idOf(0) });
+      for (let n = 1; n <= 70; n += 1) driver.write(readLarge, { requestId: idOf(n) });
+      expect(loadSnapshot(driver.tree.beginSnapshot(), [], limits).digest()).toBe(driver.tree.digest());
+      expect(driver.write(sequential, { requestId: idOf(0) })).toMatchObject({ repeated: true, answer: first.answer });
+      expect(driver.write(readLarge, { requestId: idOf(1) }).answer).toMatchObject({
+        code: ErrorCode.OUTCOMEUNKNOWN,
+        message: RESPONSE_DROPPED,
+      });
+      expect(driver.write(readLarge, { requestId: idOf(70) })).toMatchObject({
+        repeated: true,
+        answer: { code: 0, result: { type: 'multi' } },
+      });
+      expect(driver.write(sequential, { requestId: idOf(70) }).answer?.code).toBe(ErrorCode.BADARGUMENTS);
+      audit(driver);
+    });
+
+    it('are retained for the minimum time, however many follow', () => {
+      const ids = new RequestIds(
+        new DigestSum(),
+        new ItemHasher(),
+        () => true,
+        () => true,
+      );
+      const total = 3 * REQUEST_IDS_MAX;
+      for (let n = 0; n < total; n += 1) ids.append(0, idOf(n), { low: 1, high: 2 }, 0, new Int32Array(1), 4);
+      ids.prune(REQUEST_ID_KEPT_MS_MIN - 1);
+      expect([ids.count, ids.find(idOf(0))]).toEqual([total, true]);
+      ids.prune(REQUEST_ID_KEPT_MS_MIN);
+      expect([ids.count, ids.find(idOf(0)), ids.find(idOf(total - REQUEST_IDS_MAX))]).toEqual([REQUEST_IDS_MAX, false, true]);
+    });
   });
 
   it('S50 are part of the digest and of a snapshot taken during insertions and evictions', () => {
