@@ -39,7 +39,7 @@ test('a write that was given up at a frozen follower does not overwrite a later 
       await Promise.all([
         expect(put(follower, '/idempotency-key', 'old', { 'idempotency-key': 'first' })).rejects.toThrow(),
         expect(put(follower, '/if-match', 'old', ifMatch)).rejects.toThrow(),
-        expect(writeOnce(frozen.endpoint, once, { requestId, timeoutMs: GIVE_UP_MS })).rejects.toThrow('OUTCOMEUNKNOWN'),
+        expect(writeOnce(frozen.endpoint, once, { requestId, timeoutMs: GIVE_UP_MS })).rejects.toThrow('OPERATIONTIMEOUT'),
       ]);
 
       await healthy.call('SetData', withId);

@@ -62,6 +62,7 @@ const expected = {
   'session GetData NONODE': 1,
   'session Create NODEEXISTS': 1,
   'session Close OK': 1,
+  'grpc GetServerInfo OK': 1,
   'grpc GetData OK': 1,
   'grpc SetData NOAUTH': 1,
   'connect SetData NOAUTH': 1,
