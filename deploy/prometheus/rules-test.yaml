@@ -600,22 +600,3 @@ tests:
             exp_annotations:
               summary: No replica is writing the continuous backup.
               description: "The leader has no --backup-url, although another replica has. Remedy: Give every replica the same --backup-* settings."
-  - name: a lock that is possibly ignored all the time, and certainly ignored once
-    interval: 1m
-    input_series:
-      - series: grove_ignored_locks_total{job="grove", instance="grove-0", certainty="possible"}
-        values: 0+5x40
-      - series: grove_ignored_locks_total{job="grove", instance="grove-0", certainty="confirmed"}
-        values: 0x10 1x30
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: GroveLockIgnored
-      - eval_time: 12m
-        alertname: GroveLockIgnored
-        exp_alerts:
-          - exp_labels: { severity: warning, job: grove }
-            exp_annotations:
-              summary: A ZooKeeper client ignored a lock, so two clients can hold it.
-              description: "Libraries with different lock node names share a path. Remedy: Run `grove check` for the path, and change the naming or the path. See docs/operations/troubleshooting.md#two-clients-hold-a-lock."
-      - eval_time: 30m
-        alertname: GroveLockIgnored

@@ -217,19 +217,40 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
   );
 
   test(
-    'releases a lock after a warning',
+    'releases a lock by force after a warning',
     async () => {
       const first = await clientAt(0).lock('/locks/stuck', { data: '<i>a</i>\u202e' });
       const next = clientAt(1).lock('/locks/stuck', { data: 'b' });
       await goTo('#/locks/locks/stuck');
       await page.getByRole('button', { name: 'Release' }).click();
       await dialog().getByText('<i>a</i>\\u202e').waitFor();
+      await dialog().getByLabel('Force').check();
       await dialog().getByText('only fencing tokens protect the resource').waitFor();
       await dialog().getByRole('button', { name: 'Release lock' }).click();
       await page.getByRole('heading', { name: 'Held by b, no waiters' }).waitFor();
       await dialog().waitFor({ state: 'detached' });
       await until('the first holder to detect the loss', 10_000, () => first.signal.aborted);
       await (await next).release();
+    },
+    minutes,
+  );
+
+  test.each([
+    ['releases a lock', '#/locks/waited/', 'Release', 'Release lock'],
+    ['deletes a lock', '#/tree/waited/', 'Delete', 'Delete 2 znodes'],
+  ])(
+    'P12 %s only after its validity has ended',
+    async (_, view, opens, confirms) => {
+      await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs: 4_000 });
+      const hold = await holder.lock(`/waited/${opens}`);
+      const exists = async (): Promise<boolean> => (await clientAt(0).client.exists(hold.znode, { consistency: 'linearizable' })) !== null;
+      await goTo(view + opens);
+      await page.getByRole('main').getByRole('button', { name: opens, exact: true }).click();
+      await dialog().getByRole('button', { name: confirms }).click();
+      await dialog().getByText('until no lock is valid').waitFor();
+      expect(await exists()).toBe(true);
+      await dialog().waitFor({ state: 'detached' });
+      expect([hold.isHeld, await exists()]).toEqual([false, false]);
     },
     minutes,
   );
@@ -251,6 +272,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
 
       await client.setAcl('/reused', [{ rights: 1 | 16, identity: { scheme: 'world', id: 'anyone' } }]);
       await rows('new').getByRole('button', { name: 'Release' }).click();
+      await dialog().getByLabel('Force').check();
       await dialog().getByRole('button', { name: 'Release lock' }).click();
       await dialog().getByRole('alert').getByText('requires the DELETE permission').waitFor();
       expect(await client.exists(path)).not.toBeNull();
@@ -259,19 +281,19 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
   );
 
   test(
-    'closes a session after a warning, and explains a refusal',
+    'closes a session after a wait, and explains a refusal',
     async () => {
-      await using doomed = await connectRecipes({ endpoints: cluster.endpoints() });
+      await using doomed = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs: 4_000 });
       await doomed.client.create('/<b>owned\u202e', '', { ephemeral: true });
       await goTo(`#/sessions/${doomed.client.sessionId}`);
       await page.getByRole('link', { name: '/<b>owned\\u202e' }).waitFor();
       await page.getByRole('button', { name: 'Close session' }).click();
-      await dialog().getByText('only fencing tokens protect the resource').waitFor();
       const refusal = { status: 403, json: { code: 'permission_denied', message: 'NOAUTH' } };
       await page.route('**/TerminateSession', (route) => route.fulfill(refusal), { times: 1 });
       await dialog().getByRole('button', { name: 'Close session' }).click();
       await dialog().getByText('Only a superuser can close a session').waitFor();
       await dialog().getByRole('button', { name: 'Close session' }).click();
+      await dialog().getByText('until no lock is valid').waitFor();
       await page.getByText('This session has ended').waitFor();
       expect(await clientAt(0).client.exists('/<b>owned\u202e', { consistency: 'linearizable' })).toBeNull();
     },

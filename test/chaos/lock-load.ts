@@ -50,7 +50,7 @@ export async function runLockLoad(
         .map((zone) => connectRecipes({ endpoints: zone.endpoints, shuffleEndpoints: false, sessionTimeoutMs: LOCK_TIMEOUT_MS })),
     ),
     operator: await connectRecipes({ endpoints, auth, sessionTimeoutMs: 40_000 }),
-    terminateSession: (sessionId) => terminateSession(random.pick(endpoints), sessionId, { auth }),
+    terminateSession: (sessionId, force) => terminateSession(random.pick(endpoints), sessionId, { auth, force, noWait: true }),
     users: await Promise.all(USERS.map((name) => newUser(name, name))),
   };
   const workload = new LockWorkload(environment);

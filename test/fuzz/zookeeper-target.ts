@@ -228,7 +228,6 @@ export const zooKeeperTarget: Target = {
           isRehearsal: false,
           sessionIds: new ShownSessionIds(engine),
           kerberos: null,
-          ignoredLocks: null,
           packetBytesMax: PACKET_BYTES_MAX,
           outstandingMax: 4,
           startMs: 1_000,

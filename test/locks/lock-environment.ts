@@ -17,7 +17,8 @@ export interface LockEnvironment {
   readonly recipeClients: readonly Recipes[];
   /** A client with superuser privileges. */
   readonly operator: Recipes;
-  terminateSession(sessionId: number): Promise<void>;
+  /** Without `force`, it may resolve before the session has ended. */
+  terminateSession(sessionId: number, force: boolean): Promise<unknown>;
   /** The users that call Hold. Each user's password equals its name. */
   readonly users: readonly AccessUser[];
 }

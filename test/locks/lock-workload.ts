@@ -110,12 +110,18 @@ export class LockWorkload {
     if (names.length === 0) return;
     const znode = `${LOCK_PATH}/${pick(environment, environment.random() < 0.7 ? names.slice(0, 1) : names)}`;
     const { stat } = await client.getData(znode);
+    if (environment.random() < 0.25) {
+      // The monitor is not notified, because a close without force must never lead to two holders.
+      await environment.terminateSession(stat.ownerSessionId, false);
+      this.counts.evictions += 1;
+      return;
+    }
     const closesSession = environment.random() < 0.3;
     // Close only sessions created by the Hold RPC, because each of them owns exactly one lock node. The session of a recipe client may own
     // a different lock node by the time a delayed close is applied.
     const isOfHold = environment.recipeClients.every((recipes) => recipes.client.sessionId !== stat.ownerSessionId);
     monitor.beginEviction(znode);
-    await (closesSession && isOfHold ? environment.terminateSession(stat.ownerSessionId) : client.delete(znode));
+    await (closesSession && isOfHold ? environment.terminateSession(stat.ownerSessionId, true) : client.delete(znode));
     monitor.confirmEviction(znode);
     this.counts.evictions += 1;
   }

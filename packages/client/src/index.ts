@@ -27,6 +27,7 @@ export { anyone, caller, digestIdentity, openAcl, ownAcl, readOnlyAcl } from './
 export { changeMembers, listMembers } from './membership';
 export type { MembershipOptions } from './membership';
 export { terminateSession } from './terminate-session';
+export type { TerminateOptions } from './terminate-session';
 export { transferLeadership } from './leadership';
 export { MultiError } from './multi-error';
 export { nodeClock, nodeRandom } from './node-clock';

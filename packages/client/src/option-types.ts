@@ -89,6 +89,7 @@ export const watchStreamTypes = {
   giveUpAfterMs: number,
 };
 export const unaryTypes = { timeoutMs: number, auth: list, clusterId, signal };
+export const terminateTypes = { force: flag, noWait: flag };
 
 const deleteTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag, expectedMzxid: mzxid, signal };
 const versionedTypes = { ...deleteTypes, expectedMzxid: noMzxid };

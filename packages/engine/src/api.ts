@@ -10,6 +10,7 @@ import type {
   QuotaUse,
   SessionsPage,
   SessionsQuery,
+  Stat,
   Traffic,
 } from '@grove/wire';
 import type { Inspection } from './administration/inspection';
@@ -320,11 +321,14 @@ export interface DiagnosisApi {
   caughtUpMembers(): readonly ReplicaId[];
   /** Returns all quotas and their usage. */
   quotas(): readonly QuotaUse[];
-  /**
-   * Returns the names of up to `limit` children that were created up to `zxid`, newest first, or null if the znode does not exist. No
-   * permission is checked.
-   */
-  newestChildren(path: string, zxid: number, limit: number): readonly string[] | null;
+  /** Returns a znode's Stat, or null if it does not exist. No permission is checked. Must not be called from a `ClientSink`. */
+  stat(path: string): Stat | null;
+  /** Like `stat`, for the names of the children that were created up to `zxid`. */
+  childrenUpTo(path: string, zxid: number): readonly string[];
+  /** Returns the paths of a session's ephemeral znodes. */
+  ephemeralsOf(sessionId: number): readonly string[];
+  /** Returns true if the session is known not to use the ZooKeeper port. Below feature level 8, that is never known. */
+  isNativeSession(sessionId: number): boolean;
   /** Returns the highest watch count of any session on this replica. */
   largestWatchCount(): number;
   /** Returns the access policy, null if there is none, or undefined until the state is loaded. */
@@ -390,8 +394,11 @@ export interface EngineApi extends PeerEvents {
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void;
   /** Returns the ID of the session that has this secret and was opened shortly before `beforeZxid`, or 0 if this replica finds none. */
   findSession(secret: Uint8Array, beforeZxid: number): number;
-  /** Closes a session without requiring its secret. The caller of this method is responsible for checking permissions. */
-  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
+  /**
+   * Closes a session without requiring its secret. The caller of this method is responsible for checking permissions. `waitMs` is 0 if the
+   * session has ended. Otherwise it is the timeout within which the session will expire, and the call can be repeated to poll for that.
+   */
+  terminateSession(sessionId: number, force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
   /** Authenticates a call of HistoryService and catches up with the leader. The caller of this method runs the query. */
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void;

@@ -310,8 +310,8 @@ export class Engine implements EngineApi {
     return this.serving?.unarySessions.findSession(secret, beforeZxid) ?? 0;
   }
 
-  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    this.orFail(this.serving, done)?.unarySessions.terminateSession(sessionId, done);
+  terminateSession(sessionId: number, force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void {
+    this.orFail(this.servingCalls, done)?.unarySessions.terminateSession(sessionId, force, done);
   }
 
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void {

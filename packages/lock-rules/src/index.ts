@@ -1,4 +1,4 @@
-export { recipeOfName, recognizes } from './foreign-recipe';
+export { isLockName, mayIgnore, recipeOfName } from './foreign-recipe';
 export type { ForeignRecipe } from './foreign-recipe';
 export { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, ephemeralNames, foreignSemaphoreClues, foreignSemaphoreRefusal } from './foreign-semaphore';
 export type { SemaphoreEvidence } from './foreign-semaphore';

@@ -67,14 +67,19 @@ export class LockQueue {
   blocker(index: number): LockNode | null {
     const node = this.nodes[index];
     if (node === undefined) throw new RangeError(`no lock node at index ${index}`);
-    const conflicts = CONFLICTS[node.kind === 'semaphore' && node.permits === 1 ? 'exclusive' : node.kind];
+    const blocking = CONFLICTS[node.kind === 'semaphore' && node.permits === 1 ? 'exclusive' : node.kind];
     return (
       this.nodes
         .slice(0, index)
         .reverse()
-        .find(({ kind }) => conflicts.includes(kind)) ?? null
+        .find(({ kind }) => blocking.includes(kind)) ?? null
     );
   }
+}
+
+/** Returns true if a node of `kind` must wait for an earlier node of the kind `earlier`. */
+export function conflicts(kind: LockKind, earlier: LockKind): boolean {
+  return CONFLICTS[kind].includes(earlier);
 }
 
 /**

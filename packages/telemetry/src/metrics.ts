@@ -1,7 +1,6 @@
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
-import { ignoredLocksCounter } from './lock-metrics';
 import { plaintextMetrics } from './plaintext-metrics';
 import { refusalCounters } from './refusal-metrics';
 import { RequestCounter } from './request-counter';
@@ -195,7 +194,6 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     refusalCounter: refusalCounters(registers),
     ...plaintextMetrics(registers),
-    ignoredLocksTotal: ignoredLocksCounter(registers),
     backup: declareBackupMetrics(registers),
 
     peerMessagesSentTotal: peerCounter(

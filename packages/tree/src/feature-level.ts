@@ -62,6 +62,8 @@ export const Feature = {
   lockSession: 8,
   /** A request ID is retained for a minimum time under any load, and large responses are stored apart from their IDs. */
   minimumRetention: 8,
+  /** Every session of the ZooKeeper port is marked as such, and an imported session stays marked as closing if it is attached. */
+  sessionMarkers: 8,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

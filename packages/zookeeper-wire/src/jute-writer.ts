@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '@grove/wire';
+import { decodeUtf8, encodeUtf8 } from '@grove/wire';
 
 const TWO_POW_32 = 0x100000000;
 /** Up to this length, copying byte by byte is faster than creating a subarray and calling `Uint8Array.set`. */
@@ -109,6 +109,19 @@ export class JuteWriter {
 
   putInt32(at: number, value: number): void {
     this.put(at, value);
+  }
+
+  /** Returns the string that was written at `at`. */
+  stringAt(at: number): string {
+    const { buffer } = this;
+    const length = ((buffer[at] ?? 0) << 24) | ((buffer[at + 1] ?? 0) << 16) | ((buffer[at + 2] ?? 0) << 8) | (buffer[at + 3] ?? 0);
+    return decodeUtf8(buffer, at + 4, at + 4 + length) ?? '';
+  }
+
+  /** Removes the written bytes [start, end). */
+  remove(start: number, end: number): void {
+    this.buffer.copyWithin(start, end, this.position);
+    this.position -= end - start;
   }
 
   /** Starts a length-prefixed packet. Pass the result to `endPacket`. */

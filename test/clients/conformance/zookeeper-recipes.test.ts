@@ -1,6 +1,5 @@
 /** Checks who excludes whom among Grove, Curator, kazoo and go-zookeeper, against the table in docs/guides/sharing-locks.md. */
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { ignoredLockCount, ignoredLockFindings, ignoredLockLog } from '../../cluster/ignored-locks';
 import { pause, until } from '../../cluster/until';
 import { participantCommands, startLibrary, type Acquire, type Library } from '../zookeeper/participants';
 import { sharingRows } from '../zookeeper/sharing-table';
@@ -13,11 +12,9 @@ jest.setTimeout(120_000);
 
 /** How long a queued participant is observed in order to conclude that it waits. */
 const WAITING_MS = 500;
-/** Exceeds the time after which a replica reports a client that does not wait. */
-const REPORT_MS = 2_500;
 
 const KAZOO_NAMED = 'Lock, election or write lock with kazoo naming';
-/** Grove's side of each cell. `grove check` names ten paths, which is enough for one row. */
+/** Grove's side of each cell. */
 const HOLDERS = [
   { column: 'Lock', request: { kind: 'exclusive' } },
   { column: 'Election', request: { kind: 'leader' } },
@@ -33,7 +30,7 @@ const HOLDERS = [
 /** Returns true if RecipeService counts a library's recipe and one of Grove's locks as the same kind. */
 function isSameKind(library: Library, recipe: string, kind: LockKind): boolean {
   if (kind === 'semaphore') return false;
-  return library === 'kazoo' || recipe.includes('ReadWriteLock') === (kind === 'read' || kind === 'write');
+  return (library === 'kazoo' && recipe !== 'SharedLock') || recipe.includes('ReadWriteLock') === (kind === 'read' || kind === 'write');
 }
 
 const programs = driverPrograms();
@@ -54,7 +51,7 @@ function testWith(library: Library, name: string, body: (acquire: Acquire) => Pr
 }
 
 beforeAll(async () => {
-  // With several replicas, an election on a busy machine would fail `grove check` and make Curator give up its leaderships.
+  // With several replicas, an election on a busy machine would make Curator give up its leaderships.
   cluster = await GroveCluster.start({ name: 'zookeeper-recipes', replicas: 1, zooKeeper: true });
 });
 
@@ -146,48 +143,46 @@ for (const program of programs) {
       });
     }
 
-    for (const { library, recipe, patterns, cells } of sharingRows()) {
-      const name = `${library}'s ${recipe}${patterns.length > 0 ? ' with patterns' : ''}`;
+    for (const { library, recipe, cells } of sharingRows()) {
+      const name = `${library}'s ${recipe}`;
       const isSemaphore = recipe.includes('Semaphore');
       const newCases = (): { path: string; cell: string; request: (typeof HOLDERS)[number]['request'] }[] =>
         holders.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
 
       testWith(library, `P12 ${name} arrives after Grove`, async (acquire) => {
-        const countBefore = await ignoredLockCount(cluster, 'confirmed');
         const cases = await Promise.all(
           newCases().map(async ({ path, cell, request }) => {
             // kazoo's Semaphore raises AttributeError if its path has null data.
             if (isSemaphore) await client.call('create', { path, data: '' });
             const lock = await client.open('lock', { path, ...request });
-            const other = acquire(recipe, path, patterns);
-            if (cell === 'both' || cell === 'shares') await other.held();
+            const other = acquire(recipe, path);
+            if (cell === 'shares') await other.held();
+            else if (cell === 'refused')
+              await until(`${name} has been refused on ${path}`, 60_000, () => other.wasRefused() || other.hasHeld());
             else await until(`${name} has joined ${path}`, 60_000, async () => (await children(path)).length === 2);
             return { path, cell, request, lock, other };
           }),
         );
-        await pause(REPORT_MS);
-        const outcomes = cases.map(({ request, other }) => [request, other.hasHeld() ? 'holds' : other.hasFailed() ? 'fails' : 'waits']);
-        expect(outcomes).toEqual(cases.map(({ request, cell }) => [request, cell === 'both' || cell === 'shares' ? 'holds' : cell]));
-
-        const reported = cases.filter(({ cell }) => cell === 'both' || cell === 'fails').map(({ path }) => path);
-        const count = async (): Promise<number> => (await ignoredLockCount(cluster, 'confirmed')) - countBefore;
-        await until('the ignored locks are counted', EVENTUALLY_MS, async () => (await count()) >= reported.length);
-        const findings = (await ignoredLockFindings(cluster)).filter((each) => cases.some(({ path }) => each.endsWith(` ${path}`)));
-        expect(findings).toEqual(reported.map((path) => `warning lock-ignored ${path}`).sort());
-        // The log is rate-limited, so its entry for this library can be from an earlier test.
-        const log = ignoredLockLog(cluster);
-        expect(log.filter(({ path }) => cases.some((each) => each.path === path) && !reported.includes(path))).toEqual([]);
-        expect(reported.length === 0 || log.some(({ level, cause }) => level === 'warn' && cause.includes(library))).toBe(true);
+        await pause(WAITING_MS);
+        const outcomes = cases.map(({ request, other }) => [
+          request,
+          other.hasHeld() ? 'shares' : other.wasRefused() ? 'refused' : 'waits',
+        ]);
+        expect(outcomes).toEqual(cases.map(({ request, cell }) => [request, cell]));
 
         await Promise.all(
-          cases.map(async ({ cell, lock, other }) => {
+          cases.map(async ({ path, cell, lock, other }) => {
             expect(await lock.ask('held')).toMatchObject({ held: true });
+            if (cell === 'refused') {
+              const nodes = (await children(path)).filter((child) => child !== 'leases' && child !== 'locks');
+              expect(nodes).toHaveLength(1);
+              if (recipe.startsWith('InterProcessSemaphore')) expect(await children(`${path}/leases`).catch(() => [])).toEqual([]);
+            }
             await lock.ask('release');
             if (cell === 'waits') await other.held();
-            await other.release();
+            if (cell !== 'refused') await other.release();
           }),
         );
-        expect([await count(), await ignoredLockCount(cluster, 'possible')]).toEqual([reported.length, 0]);
       });
 
       testWith(library, `P12 Grove arrives after ${name}`, async (acquire) => {
@@ -195,7 +190,7 @@ for (const program of programs) {
           newCases().map(async ({ path, cell, request }) => {
             // kazoo's Semaphore does not record its permits in a path that already exists.
             await client.call('create', { path, data: '' });
-            const other = acquire(recipe, path, patterns);
+            const other = acquire(recipe, path);
             await other.held();
             const open = (): Pending<Lock> => client.open('lock', { path, ...request });
             if (cells['Grove arrives second'] === 'refuses') {

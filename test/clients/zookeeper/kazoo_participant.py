@@ -1,9 +1,17 @@
-"""Reads "acquire ID RECIPE PATH [PATTERN...]" and "release ID" from stdin. Prints "held ID" and "released ID"."""
+"""Reads "acquire ID RECIPE PATH" and "release ID" from stdin. Prints "held ID", "refused ID" and "released ID"."""
 
 import sys
 import threading
 
 from kazoo.client import KazooClient
+from kazoo.exceptions import BadArgumentsError
+from kazoo.recipe.lock import Lock
+
+
+class SharedLock(Lock):
+    _NODE_NAME = "-lock-"
+    _EXCLUDE_NAMES = ["-lock-", "__lock__"]
+
 
 client = KazooClient(hosts=sys.argv[1], timeout=30)
 client.start()
@@ -15,20 +23,24 @@ def report(state: str, name: str) -> None:
     sys.stdout.flush()
 
 
-def hold(name: str, recipe: str, path: str, *patterns: str) -> None:
+def hold(name: str, recipe: str, path: str) -> None:
     def work() -> None:
         report("held", name)
         releases[name].wait()
 
-    if recipe == "Election":
-        client.Election(path).run(work)
-    elif recipe == "Semaphore":
-        with client.Semaphore(path, max_leases=2):
-            work()
+    try:
+        if recipe == "Election":
+            client.Election(path).run(work)
+        elif recipe == "Semaphore":
+            with client.Semaphore(path, max_leases=2):
+                work()
+        else:
+            with SharedLock(client, path) if recipe == "SharedLock" else getattr(client, recipe)(path):
+                work()
+    except BadArgumentsError:
+        report("refused", name)
     else:
-        with getattr(client, recipe)(path, extra_lock_patterns=patterns):
-            work()
-    report("released", name)
+        report("released", name)
 
 
 for line in sys.stdin:

@@ -18,13 +18,13 @@ export type Library = 'kazoo' | 'Curator' | 'go-zookeeper';
 /** A lock, permit or leadership that a library has requested. */
 export interface Participant {
   hasHeld(): boolean;
-  hasFailed(): boolean;
+  /** True if the library has reported BADARGUMENTS. */
+  wasRefused(): boolean;
   held(): Promise<unknown>;
   release(): Promise<unknown>;
 }
 
-/** `patterns` are kazoo's `extra_lock_patterns`. */
-export type Acquire = (recipe: string, path: string, patterns?: readonly string[]) => Participant;
+export type Acquire = (recipe: string, path: string) => Participant;
 
 /** Installs the libraries, and returns the command that starts each one's program. */
 export function participantCommands(): Record<Library, readonly string[] | { readonly missing: string }> {
@@ -49,17 +49,17 @@ export function startLibrary(cluster: GroveCluster, [file = '', ...args]: readon
   const lines = new Set<string>();
   createInterface({ input: child.stdout }).on('line', (line) => lines.add(line));
   let lastId = 0;
-  return (recipe, path, patterns = []) => {
+  return (recipe, path) => {
     const id = ++lastId;
     const reported = (state: string): Promise<unknown> =>
       until(`${recipe} reports "${state}" on ${path}`, RESPONSE_MS, () => {
         if (child.exitCode !== null) throw new FatalProbeError(`${file} exited with code ${child.exitCode}`);
         return lines.has(`${state} ${id}`);
       });
-    child.stdin.write(`${['acquire', id, recipe, path, ...patterns].join(' ')}\n`);
+    child.stdin.write(`acquire ${id} ${recipe} ${path}\n`);
     return {
       hasHeld: () => lines.has(`held ${id}`),
-      hasFailed: () => lines.has(`failed ${id}`),
+      wasRefused: () => lines.has(`refused ${id}`),
       held: () => reported('held'),
       release: () => {
         child.stdin.write(`release ${id}\n`);

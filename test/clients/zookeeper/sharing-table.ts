@@ -1,4 +1,4 @@
-/** Reads the tables of docs/guides/sharing-locks.md, so that the page cannot differ from what is tested. */
+/** Reads the table of docs/guides/sharing-locks.md, so that the page cannot differ from what is tested. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
@@ -8,7 +8,6 @@ import type { Library } from './participants';
 export interface SharingRow {
   readonly library: Library;
   readonly recipe: string;
-  readonly patterns: readonly string[];
   /** The cells without their emphasis, by column heading. */
   readonly cells: Readonly<Record<string, string>>;
 }
@@ -20,8 +19,6 @@ export function sharingRows(): SharingRow[] {
       .split('\n')
       .map((line) => line.slice(2, -2).replaceAll('*', '').split(' | '));
   const quoted = (text: string, quote: string): string[] => text.split(quote).filter((_, at) => at % 2 === 1);
-  const patternsOf = (recipe: string): string[] =>
-    quoted(table('kazoo recipe').find(([recipes = '']) => quoted(recipes, '`').includes(recipe))?.[1] ?? '', '"');
   const [headings = [], , ...rows] = table('Library');
   if (rows.length === 0) throw new Error('sharing-locks.md has no table that starts with the column "Library"');
   return rows.flatMap((row) => {
@@ -29,7 +26,6 @@ export function sharingRows(): SharingRow[] {
     return quoted(recipes, '`').map((recipe) => ({
       library: library.split(' ')[0] as Library,
       recipe,
-      patterns: library.includes('with patterns') ? patternsOf(recipe) : [],
       cells: Object.fromEntries(headings.map((heading, at) => [heading, row[at] ?? ''])),
     }));
   });

@@ -91,21 +91,6 @@ test('a semaphore rejects --naming kazoo', async () => {
   });
 });
 
-test('grove holders warns that a kazoo lock behind another naming may be held', async () => {
-  await withReplica(async (cluster) => {
-    for (const name of ['a__lock__', 'b-lock-']) await grove(cluster, 'create', '-p', '--sequential', `/kazoo-first/${name}`).ended;
-    expect(await grove(cluster, '--hints', 'holders', '/kazoo-first').ended).toMatchObject({
-      out: expect.stringContaining('waits') as string,
-      err: '',
-    });
-    for (const name of ['a-lock-', 'b__lock__']) await grove(cluster, 'create', '-p', '--sequential', `/kazoo-second/${name}`).ended;
-    expect(await grove(cluster, '--hints', 'holders', '/kazoo-second').ended).toMatchObject({
-      code: 0,
-      err: expect.stringContaining('holds the lock too') as string,
-    });
-  });
-});
-
 test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter', async () => {
   await withReplica(async (cluster) => {
     const log = join(cluster.directory, 'log');

@@ -92,7 +92,7 @@ test('the registration survives SIGHUP and SIGTSTP, and is restored after a dele
   await client.delete(first);
   const second = await oneInstance('/restored', first);
   const session = String((await client.exists(second))?.ownerSessionId);
-  expect((await grove(cluster.endpoints(), ...superuser.args, 'session', 'close', session)).code).toBe(0);
+  expect((await grove(cluster.endpoints(), ...superuser.args, 'session', 'close', '--force', session)).code).toBe(0);
   await oneInstance('/restored', second);
   await service.shows('err', 'registering again');
   expect(await service.stop()).toMatchObject({ code: 143, out: 'started\nreloaded\n' });

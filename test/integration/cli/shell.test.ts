@@ -184,7 +184,7 @@ describe('with a shared replica', () => {
         await shell.type(`create -e mine${keys.enter}`, /mine\r\n[^]*child> $/);
         await shell.type(keys.ctrlC, /child> $/);
         const owner = (await client.exists(path))?.ownerSessionId;
-        expect(await groveProcess(replica.endpoints, 'session', 'close', String(owner))).toMatchObject({ code: 0 });
+        expect(await groveProcess(replica.endpoints, 'session', 'close', '--force', String(owner))).toMatchObject({ code: 0 });
         await shell.type('', /ephemeral znodes are lost[^]*child> $/);
         await shell.type(`create -e mine${keys.enter}`, /\/mine\r\n[^]*child> $/);
         expect(await client.exists(path)).not.toBeNull();

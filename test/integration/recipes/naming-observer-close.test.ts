@@ -76,7 +76,7 @@ test('an observer reports each leader once, also across a replaced session', asy
   const second = grove.campaign('/election', { data: 'second' });
   expect((await observer.elected()).token).toBe(first.token);
   const { sessionId } = watching.client;
-  await terminateSession(endpoints.join(), sessionId);
+  await terminateSession(endpoints.join(), sessionId, { force: true });
   await first.release();
   await until('the second leader is seen', 10_000, () => watching.client.sessionId !== sessionId && observer.isLive && seen.length > 1);
   await (await second).release();

@@ -34,7 +34,7 @@ function open(credential: Auth['credential'] = `ann:${password}`): Promise<Recip
 }
 
 function closeSession({ client }: Recipes): Promise<void> {
-  return terminateSession(cluster.endpoint(1), client.sessionId, { auth: superuser.auth });
+  return terminateSession(cluster.endpoint(1), client.sessionId, { auth: superuser.auth, force: true });
 }
 
 async function changePassword(): Promise<void> {

@@ -1,31 +1,89 @@
+import { connect, terminateSession } from '@grove/client';
 import { connectRecipes } from '@grove/recipes';
+import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
-import { withCluster } from '../../cluster/with-cluster';
 
-test('`grove session close` takes a lock from its holder, warns about fencing, and requires the superuser', async () => {
-  await withCluster({ name: 'session-close', stableLeader: true, flags: superuser.flags }, async (cluster) => {
-    const endpoints = cluster.endpoints();
-    const holder = await connectRecipes({ endpoints });
-    try {
-      const hold = await holder.lock('/locks/stuck');
-      const id = String(holder.client.sessionId);
-      expect(await grove(endpoints, 'session', 'close', id)).toMatchObject({ code: 1, out: '' });
-      expect(hold.isHeld).toBe(true);
+jest.setTimeout(60_000);
 
-      const closed = await grove(endpoints, ...superuser.args, '--json', 'session', 'close', id);
-      expect(closed.code).toBe(0);
-      expect(closed.err).toContain('fencing tokens');
-      expect(JSON.parse(closed.out)).toEqual({ session: Number(id), closed: true });
-      await until('the holder notices', 5_000, () => !hold.isHeld);
+const sessionTimeoutMs = 4_000;
+let cluster: GroveCluster;
 
-      const again = await grove(endpoints, ...superuser.args, 'session', 'close', id);
-      expect(again.code).toBe(1);
-      expect(again.err).toContain('does not exist');
-      expect(await grove(endpoints, 'session', 'close', 'abc')).toMatchObject({ code: 2 });
-    } finally {
-      await holder.close();
-    }
+const operate = (...args: string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...superuser.args, ...args);
+
+beforeAll(async () => {
+  cluster = await GroveCluster.start({ name: 'session-close', replicas: 1, flags: superuser.flags });
+});
+
+afterAll(() => cluster.close());
+
+test.each<[string, (target: { id: string; path: string; znode: string }) => string[]]>([
+  ['session close', ({ id }) => ['session', 'close', id]],
+  ['rm', ({ znode }) => ['rm', znode]],
+])('P12 `grove %s` admits the next holder only after the validity has ended', async (name, argsOf) => {
+  await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs });
+  await using waiter = await connectRecipes({ endpoints: cluster.endpoints() });
+  const path = `/locks/${name.replace(' ', '-')}`;
+  const hold = await holder.lock(path);
+  const args = argsOf({ id: String(holder.client.sessionId), path, znode: hold.znode });
+  const refused = await grove(cluster.endpoints(), ...args);
+  expect(refused).toMatchObject({ code: 1, out: '', err: expect.stringContaining('superuser') as unknown });
+  expect([hold.isHeld, await waiter.client.exists(hold.znode)]).toEqual([true, expect.anything()]);
+
+  const startMs = performance.now();
+  const next = waiter.lock(path, () => ({ overlaps: hold.isHeld, waitedMs: performance.now() - startMs }));
+  expect(await operate(...args)).toMatchObject({ code: 0, err: expect.stringContaining('waiting about 4 s') as unknown });
+  expect(await waiter.client.exists(hold.znode)).toBeNull();
+  const { overlaps, waitedMs } = await next;
+  expect(overlaps).toBe(false);
+  expect(waitedMs).toBeGreaterThan(sessionTimeoutMs / 2);
+});
+
+test('P12 `grove rm -r` deletes nothing until the sessions of the holder and the waiter have ended', async () => {
+  await using admin = await connect({ endpoints: cluster.endpoints() });
+  await admin.create('/tree/data', '', { parents: true });
+  await admin.create('/first', '');
+  await using one = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
+  await using other = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
+  for (const client of [one, other]) await client.create('/tree/lock/lock-', '', { parents: true, ephemeral: true, sequential: true });
+  const ids = [one.sessionId, other.sessionId];
+  expect(await grove(cluster.endpoints(), 'rm', '-r', '/first', '/tree')).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/live lock node.*--force/) as unknown,
   });
-}, 60_000);
+  expect(await admin.exists('/first')).not.toBeNull();
+  expect(await operate('rm', '-r', '/first', '/tree')).toMatchObject({ code: 0, err: expect.stringContaining('2 sessions') as unknown });
+  expect(await admin.exists('/tree')).toBeNull();
+  for (const id of ids)
+    await expect(terminateSession(cluster.endpoint(1), id, { auth: superuser.auth })).rejects.toMatchObject({ name: 'SESSIONEXPIRED' });
+});
+
+test('TerminateSession responds after the session has ended', async () => {
+  await using admin = await connect({ endpoints: cluster.endpoints() });
+  await using owner = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
+  await owner.create('/owned', '', { ephemeral: true });
+  const credentials = superuser.auth.map(({ scheme, credential }) => ({ scheme, credential: btoa(String(credential)) }));
+  const response = await fetch(`http://${cluster.endpoint(1)}/grove.v1.MaintenanceService/TerminateSession`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ sessionId: owner.sessionId, call: { credentials } }),
+  });
+  expect([response.status, await admin.exists('/owned')]).toEqual([200, null]);
+});
+
+test('--force releases a lock at once', async () => {
+  await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs: 40_000 });
+  const [first, second] = [await holder.lock('/locks/a'), await holder.lock('/locks/b')];
+  expect(await grove(cluster.endpoints(), 'rm', '--force', first.znode)).toMatchObject({ code: 0, err: '' });
+  await until('the holder notices', 5_000, () => !first.isHeld);
+  expect(second.isHeld).toBe(true);
+
+  const id = String(holder.client.sessionId);
+  const closed = await operate('--json', 'session', 'close', '--force', id);
+  expect(closed).toMatchObject({ code: 0, err: expect.stringContaining('fencing tokens') as unknown });
+  expect(JSON.parse(closed.out)).toEqual({ session: Number(id), closed: true });
+  await until('the holder notices', 5_000, () => !second.isHeld);
+  expect(await operate('session', 'close', id)).toMatchObject({ code: 1, err: expect.stringContaining('does not exist') as unknown });
+  expect(await operate('session', 'close', 'abc')).toMatchObject({ code: 2 });
+});

@@ -84,9 +84,9 @@ export class LockRun {
       replicaCount: REPLICAS,
       recipeClients: await Promise.all(this.recipeProcesses.map((process) => process.start())),
       operator: await main.start(),
-      terminateSession: async (sessionId) => {
+      terminateSession: async (sessionId, force) => {
         const result = await this.call<{ readonly ok: boolean }>(main, this.anyReplica(), (engine, done) =>
-          engine.terminateSession(sessionId, done),
+          engine.terminateSession(sessionId, force, done),
         );
         if (result?.ok !== true) throw new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', 'the session may still exist');
       },

@@ -73,13 +73,6 @@ spec:
           annotations:
             summary: The leader changed more than six times in 15 minutes.
             description: "Writes pause during each election. Remedy: Check for a slow disk (grove_fsync_seconds), CPU starvation (grove_event_loop_lag_p99_seconds) and packet loss."
-        - alert: GroveLockIgnored
-          expr: sum by (job, namespace) (increase(grove_ignored_locks_total{job="grove", certainty="confirmed"}[15m])) > 0
-          labels:
-            severity: warning
-          annotations:
-            summary: A ZooKeeper client ignored a lock, so two clients can hold it.
-            description: "Libraries with different lock node names share a path. Remedy: Run `grove check` for the path, and change the naming or the path. See docs/operations/troubleshooting.md#two-clients-hold-a-lock."
         - alert: GroveSlowDisk
           expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
           for: 5m

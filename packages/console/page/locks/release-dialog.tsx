@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { ConfirmDialog } from '../confirm-dialog';
+import { useClosing } from '../sessions/use-closing';
 import { PathText, UserText } from '../user-text';
-import { FencingWarning } from './fencing-warning';
 import type { Holder } from './follow-holders';
 import { releaseLock } from './release-lock';
 
@@ -12,23 +12,28 @@ interface Props {
   readonly onClose: () => void;
 }
 
-/** Confirms the deletion of one holder's lock node. */
+/** Confirms taking a lock from one holder. */
 export function ReleaseDialog({ path, holder, onClose }: Props): JSX.Element {
   const { znode, name, sessionId, token } = holder;
+  const { closing, controls } = useClosing();
   return (
     <ConfirmDialog
       title={`Release ${path}?`}
       action="Release lock"
-      perform={async () => ((await releaseLock(holder)) ? null : 'This holder no longer holds the lock. Nothing was deleted.')}
+      perform={async () => ((await releaseLock(holder, closing)) ? null : 'This holder no longer holds the lock. Nothing was deleted.')}
       denied={
         <>
-          Releasing a lock requires the DELETE permission on the lock's znode and READ on the lock node. Restart the console with{' '}
-          <code>--auth</code> and credentials that have both.
+          Only a superuser can close the holder's session. A forced release requires the DELETE permission on the lock's znode and READ on
+          the lock node. Restart the console with <code>--auth</code> and such credentials.
         </>
       }
       onClose={onClose}
     >
-      <p>This deletes the holder's lock node. Its session stays open.</p>
+      <p>
+        {closing.force || sessionId === 0
+          ? "This deletes the holder's lock node."
+          : "This closes the holder's session, which releases all of its locks after their validity has ended."}
+      </p>
       <dl class="holder-facts">
         <dt>Holder</dt>
         <dd>{name === '' ? 'unnamed' : <UserText text={name} />}</dd>
@@ -41,7 +46,7 @@ export function ReleaseDialog({ path, holder, onClose }: Props): JSX.Element {
           <PathText path={znode} />
         </dd>
       </dl>
-      <FencingWarning />
+      {controls}
     </ConfirmDialog>
   );
 }

@@ -1,19 +1,21 @@
 import { CallError, call } from '../calls';
-import type { Znode } from '../tree/znode';
+import { closeSessions, type Closing } from '../sessions/close-sessions';
+import { isEphemeral, type Znode } from '../tree/znode';
 import type { Holder } from './follow-holders';
 
 /** A holder can update the data of its lock node between the check and the delete. */
 const ATTEMPTS_MAX = 3;
 
 /**
- * Deletes a holder's lock node. Returns false if that lock node no longer exists. A successor can have the same path, because sequence
+ * Closes a holder's session or, if forced, deletes its lock node. Returns false if that lock node no longer exists. A successor can have the same path, because sequence
  * numbers restart when the lock's znode is recreated, so the lock node is identified by its fencing token, which is its czxid.
  */
-export async function releaseLock({ znode: path, token }: Pick<Holder, 'znode' | 'token'>): Promise<boolean> {
+export async function releaseLock({ znode: path, token }: Pick<Holder, 'znode' | 'token'>, closing: Required<Closing>): Promise<boolean> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       const { stat } = await call<Znode>('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
       if (stat === undefined || Number(stat.czxid) !== token) return false;
+      if (isEphemeral(stat) && !closing.force) return await closeSessions([Number(stat.ownerSessionId)], closing);
       await call('Delete', { path, expectedMzxid: stat.mzxid });
       return true;
     } catch (error) {

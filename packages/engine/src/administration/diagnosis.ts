@@ -1,7 +1,8 @@
 import type { ReplicaId } from '@grove/raft';
+import { Feature, ZOOKEEPER_MARKER } from '@grove/tree';
 import type { PolicyView, ReadOutcome, Tree } from '@grove/tree';
 import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
+import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
@@ -79,11 +80,31 @@ export class Diagnosis implements DiagnosisApi {
     return decodeUnaryAnswer('listQuotas', readAsSuperuser(tree, { type: 'listQuotas', path: '' }))?.result?.quotas ?? [];
   }
 
-  newestChildren(path: string, zxid: number, limit: number): readonly string[] | null {
+  stat(path: string): Stat | null {
     const tree = this.context()?.tree;
     if (tree === undefined) return null;
-    const answer = readAsSuperuser(tree, { type: 'getChildren', path, watch: false, pageSize: limit, pageToken: childrenTokenUpTo(zxid) });
-    return decodeUnaryAnswer('getChildren', answer)?.result?.children ?? null;
+    return decodeUnaryAnswer('exists', readAsSuperuser(tree, { type: 'exists', path, watch: false }))?.result?.stat ?? null;
+  }
+
+  childrenUpTo(path: string, zxid: number): readonly string[] {
+    const tree = this.context()?.tree;
+    const pages: (readonly string[])[] = [];
+    for (let pageToken = childrenTokenUpTo(zxid); tree !== undefined && pageToken.length > 0;) {
+      const page = decodeUnaryAnswer('getChildren', readAsSuperuser(tree, { type: 'getChildren', path, watch: false, pageToken }))?.result;
+      pages.push(page?.children ?? []);
+      pageToken = page?.nextPageToken ?? new Uint8Array(0);
+    }
+    return pages.flat();
+  }
+
+  ephemeralsOf(sessionId: number): readonly string[] {
+    return this.context()?.tree.ephemeralsOf(sessionId, '', Infinity).paths ?? [];
+  }
+
+  isNativeSession(sessionId: number): boolean {
+    const tree = this.context()?.tree;
+    const session = tree !== undefined && tree.featureLevel >= Feature.sessionMarkers ? tree.session(sessionId) : undefined;
+    return session?.zookeeperId === null && !session.identities.includes(ZOOKEEPER_MARKER);
   }
 
   policy(): PolicyView | null | undefined {

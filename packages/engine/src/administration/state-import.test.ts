@@ -256,7 +256,7 @@ describe('imported sessions', () => {
     const sessionId = 1;
     const terminate = (): unknown => {
       const done = jest.fn<undefined, [unknown]>();
-      leader.engine?.terminateSession(sessionId, done);
+      leader.engine?.terminateSession(sessionId, true, done);
       cluster.clock.until(() => done.mock.calls.length > 0);
       return done.mock.calls[0]?.[0];
     };

@@ -2,6 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import type { SessionChange } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { Context } from '../context';
+import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { SessionKeepalives } from '../sessions/session-keepalives';
 import { SessionLeadership } from '../sessions/session-leadership';
 import type { SessionConnection } from './session-connection';
@@ -11,17 +12,18 @@ export class HostedSessions {
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
   private readonly hosted = new Map<number, SessionConnection>();
-  /** Connections whose session is still starting, and whether their client accepts read-only service. */
-  private readonly starting = new Map<SessionConnection, boolean>();
+  /** Connections whose session is still starting. */
+  private readonly starting = new Set<SessionConnection>();
   private readonly readOnly = new Set<SessionConnection>();
   private readonly keepalives = new SessionKeepalives(this.hosted, this.context);
 
   constructor(private readonly context: Context) {}
 
   /** Registers a connection whose session is about to start, or ends it if this replica cannot serve it. */
-  starts(connection: SessionConnection, allowsReadOnly: boolean): void {
+  starts(connection: SessionConnection): void {
+    const { allowsReadOnly } = connection;
     const { refusal } = this.context.eviction;
-    if (refusal === null || allowsReadOnly) this.starting.set(connection, allowsReadOnly);
+    if (refusal === null || allowsReadOnly) this.starting.add(connection);
     else connection.end(ErrorCode.CONNECTIONLOSS, refusal);
     if (refusal !== null && allowsReadOnly) this.context.defer(() => this.startReadOnly());
   }
@@ -35,8 +37,8 @@ export class HostedSessions {
    * has had no leader for a while.
    */
   startReadOnly(): void {
-    for (const [connection, allowsReadOnly] of [...this.starting]) {
-      if (allowsReadOnly && connection.startReadOnly()) this.starting.delete(connection);
+    for (const connection of [...this.starting]) {
+      if (connection.allowsReadOnly && connection.startReadOnly()) this.starting.delete(connection);
     }
   }
 
@@ -101,6 +103,7 @@ export class HostedSessions {
         return;
       }
       case 'authenticated':
+        if (isClosing(this.context.tree, sessionId)) this.hosted.get(sessionId)?.end(ErrorCode.CONNECTIONLOSS, SESSION_CLOSING);
         return;
       case 'ended':
         this.leadership?.onEnded(sessionId);
@@ -132,17 +135,21 @@ export class HostedSessions {
     for (const connection of [...this.hosted.values(), ...this.readOnly]) if (connection.outstanding > 0) connection.reads.drain();
   }
 
-  /** Ends the connections that have an attached session. `isPatient` spares those of ZooKeeper clients whose session is not at risk. */
+  /**
+   * Ends the connections that have an attached session. `isPatient` spares those of ZooKeeper clients whose session is not at risk, unless
+   * there is no leader and the client accepts read-only mode, which it can enter only by reconnecting.
+   */
   endHosted(message: string, isPatient: boolean): void {
+    const hasLeader = this.context.leader.isServing;
     for (const connection of [...this.hosted.values()]) {
-      const stays = isPatient && connection.caller?.protocol === 'zookeeper' && 3 * connection.confirmedMsAgo() < 2 * connection.timeoutMs;
-      if (!stays) connection.end(ErrorCode.CONNECTIONLOSS, message);
+      const mayWait = isPatient && connection.caller?.protocol === 'zookeeper' && (hasLeader || !connection.allowsReadOnly);
+      if (!mayWait || 3 * connection.confirmedMsAgo() >= 2 * connection.timeoutMs) connection.end(ErrorCode.CONNECTIONLOSS, message);
     }
   }
 
   /** Ends the connections that are waiting for their session to start, unless they can be served read-only. */
   endStarting(message: string): void {
-    for (const [connection, allowsReadOnly] of [...this.starting]) if (!allowsReadOnly) connection.end(ErrorCode.CONNECTIONLOSS, message);
+    for (const connection of [...this.starting]) if (!connection.allowsReadOnly) connection.end(ErrorCode.CONNECTIONLOSS, message);
   }
 
   endAll(message: string): void {
@@ -155,7 +162,7 @@ export class HostedSessions {
   }
 
   private all(): SessionConnection[] {
-    return [...this.hosted.values(), ...this.readOnly, ...this.starting.keys()];
+    return [...this.hosted.values(), ...this.readOnly, ...this.starting];
   }
 }
 

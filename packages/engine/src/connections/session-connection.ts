@@ -66,6 +66,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private wasCutOff = false;
   /** True if the client has requested a cursor with every event. */
   hasEventCursors = false;
+  /** True if the client accepts read-only service. */
+  allowsReadOnly = false;
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   /** Null until the session is live. */
   private activity: Activity | null = null;
@@ -317,7 +319,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private logIn(allowReadOnly: boolean, start: (identities: readonly string[]) => void): void {
     this.login.begin((identities) => {
       this.reader = this.readerOf(0, identities);
-      this.context.sessions.starts(this, allowReadOnly);
+      this.allowsReadOnly = allowReadOnly;
+      this.context.sessions.starts(this);
       start(identities);
     });
   }

@@ -1,4 +1,4 @@
-import { importedSecretHash } from '@grove/tree';
+import { ZOOKEEPER_MARKER, importedSecretHash, isMarker } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
@@ -6,6 +6,7 @@ import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
+import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import type { QueuedAttach } from '../sessions/session-attach-queue';
 import { hashSessionSecret, newSessionSecret } from '../sessions/session-secret';
 import type { SessionConnection } from './session-connection';
@@ -72,10 +73,14 @@ export class SessionStart {
     const payload = encodeSessionOpened({
       timeoutMs: this.context.sessionAdmission.negotiateTimeoutMs(timeoutMs),
       secretHash: hashSessionSecret(this.secret),
-      identities,
+      identities: this.withProtocol(identities),
     });
     this.endOpening = this.context.sessionCounts.beginOpening(identityName(identities));
     this.forward(OPEN_ENTRY, OPEN_REQUEST, payload);
+  }
+
+  private withProtocol(identities: readonly string[]): readonly string[] {
+    return this.connection.caller?.protocol === 'zookeeper' ? [...identities, ZOOKEEPER_MARKER] : identities;
   }
 
   attach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, identities: readonly string[]): void {
@@ -113,6 +118,10 @@ export class SessionStart {
       return reason !== null && this.context.tree.sessionSecretMatches(sessionId, secretHash) ? reason : null;
     };
     const isAllowed = refusal() === null;
+    if (isAllowed && isClosing(this.context.tree, sessionId) && this.context.tree.sessionSecretMatches(sessionId, secretHash)) {
+      this.connection.end(ErrorCode.CONNECTIONLOSS, SESSION_CLOSING);
+      return;
+    }
     // The request shows that the client is alive, even if it has to wait or was rejected. Reports do not pass through the log.
     if (isAllowed && this.context.tree.sessionSecretMatches(sessionId, secretHash)) this.context.reports.recordActivity(sessionId);
     if (this.connection.isEnded) return;
@@ -150,7 +159,8 @@ export class SessionStart {
     // Include the session's current generation, so that this attach has no effect if the client abandons it and a newer attach is applied
     // first.
     const generation = tree.session(sessionId)?.generation ?? 0;
-    const encode = (): Uint8Array => encodeSessionAttached({ sessionId, secretHash, identities, superuser: callers.superuser, generation });
+    const encode = (): Uint8Array =>
+      encodeSessionAttached({ sessionId, secretHash, identities: this.withProtocol(identities), superuser: callers.superuser, generation });
     const isBurst = attaches.isBusy || forwarder.withdrawablePending >= UNBATCHED_STARTS_MAX;
     if (isBurst && tree.sessionSecretMatches(sessionId, secretHash)) this.queued = attaches.add(() => this.forwardInBatch(encode()));
     else this.forward(ATTACH_ENTRY, ATTACH_REQUEST, encode());
@@ -211,7 +221,8 @@ export class SessionStart {
     const session = this.attachedId === 0 ? undefined : tree.session(this.attachedId);
     // An imported session's password is guessable, so a connection must not inherit the identities of an earlier one. Only a logged attach
     // removes them.
-    if (this.isImported && session?.identities.every((identity) => identities.includes(identity)) !== true) return null;
+    if (this.isImported && session?.identities.every((identity) => isMarker(identity) || identities.includes(identity)) !== true)
+      return null;
     this.withdraw();
     this.secret = EMPTY;
     return {
@@ -235,6 +246,10 @@ export class SessionStart {
     // The connection became read-only while the entry was in flight. The client reconnects after it is notified that a leader is available.
     if (!this.connection.isStarting) return null;
     const opened = requestId === OPEN_REQUEST;
+    if (outcome.code !== ErrorCode.SESSIONEXPIRED && isClosing(this.context.tree, this.attachedId)) {
+      this.connection.end(ErrorCode.CONNECTIONLOSS, SESSION_CLOSING);
+      return null;
+    }
     if (outcome.code === ErrorCode.SESSIONMOVED) {
       // A concurrent attach was applied first. If this client is still connected, it retries, and the retry takes the session over.
       this.connection.end(ErrorCode.CONNECTIONLOSS, 'another request to attach to this session took precedence: attach again');

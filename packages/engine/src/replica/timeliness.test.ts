@@ -133,14 +133,22 @@ describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (r
 });
 
 describe('a ZooKeeper client at a follower that is cut off', () => {
-  function cutOff(timeoutMs: number): Cluster & { client: TestClient } {
+  function cutOff(timeoutMs: number, allowReadOnly = false): Cluster & { client: TestClient } {
     const at = cluster();
     const client = new TestClient(at.testCluster);
     client.caller = { identities: [], protocol: 'zookeeper' };
-    client.open(at.follower.id, timeoutMs).do(EXISTS);
+    client.open(at.follower.id, timeoutMs, allowReadOnly).do(EXISTS);
     at.testCluster.partition(at.follower.id, at.leader.id);
     return { ...at, client };
   }
+
+  test('P13 is served read-only within 3 s if it accepts that', () => {
+    const { testCluster, follower, other, client } = cutOff(10_000, true);
+    testCluster.partition(follower.id, other.id);
+    testCluster.clock.run(3_000);
+    expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect([client.attach(follower.id, client.lastZxid, true).do(EXISTS).code, client.readOnly]).toEqual([ErrorCode.NONODE, true]);
+  });
 
   test('P13 keeps its connection for 10 s, and gets the response that it waited for', () => {
     const { testCluster, client } = cutOff(30_000);

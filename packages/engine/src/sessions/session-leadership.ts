@@ -3,6 +3,7 @@ import type { SessionView } from '@grove/tree';
 import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
 import type { Context } from '../context';
 import { NO_OWNER } from '../log/forwarder';
+import { isClosing } from './closing-sessions';
 import type { SessionReport } from './session-reports';
 import { SessionExpiry } from './session-expiry';
 import { SilenceReporter } from './silence-reporter';
@@ -75,7 +76,8 @@ export class SessionLeadership {
     if (silence === null) return;
     const nowMs = this.context.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
-    const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
+    const { tree } = this.context;
+    const refusedIds = sessionIds.filter((id) => isClosing(tree, id) || !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
     this.afterQuorumRound(() => reply(refusedIds), canWait && this.context.options.heartbeatIntervalMs <= ROUND_WAIT_MS_MAX);
   }
 

@@ -12,6 +12,7 @@ import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { readWork } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
 import { explained, failedAnswer } from '../responses/failed-answer';
+import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret } from '../sessions/session-secret';
 import { DelayedCalls } from './delayed-calls';
 import { IdempotentWrites } from './idempotent-writes';
@@ -131,6 +132,7 @@ export class UnaryCalls {
         const refusal = isKnown && call.isOwn !== true ? authenticator.refusalOf(caller) : null;
         if (!isKnown) fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
         else if (refusal !== null) fail(ErrorCode.AUTHFAILED, refusal);
+        else if (isClosing(this.context.tree, call.sessionId)) fail(ErrorCode.CONNECTIONLOSS, SESSION_CLOSING);
         else {
           // Only an accepted call renews its session.
           if (call.sessionId !== 0) this.context.reports.recordActivity(call.sessionId, call.caller?.name);
@@ -250,7 +252,9 @@ export class UnaryCalls {
     };
     const applied: Applied = (_zxid, outcome) => {
       context.traffic.countAnswer();
-      done(pooledCopy(explained(outcome, field)));
+      // A closing session that had no ephemeral znode ends at once, so its client must not rely on one that it has created since.
+      if (isClosing(context.tree, call.sessionId)) fail(ErrorCode.OUTCOMEUNKNOWN, SESSION_CLOSING);
+      else done(pooledCopy(explained(outcome, field)));
     };
     if (arrival === null) this.pending.submit(submission, applied, fail);
     else this.idempotent.submit(submission, arrival, applied, fail);

@@ -1,10 +1,12 @@
-import { openerMarkers } from '@grove/tree';
-import { EntryKind, ErrorCode, closeOperation, encodeSessionOpened } from '@grove/wire';
+import { CLOSING_MARKER, openerMarkers } from '@grove/tree';
+import { EntryKind, ErrorCode, closeOperation, encodeSessionAuthenticated, encodeSessionOpened, isMigrating } from '@grove/wire';
 import type { Caller, Credential, SessionCredentials, SessionResult } from '../api';
 import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import { messageOf } from '../responses/empty-answer';
+import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret, newSessionSecret } from '../sessions/session-secret';
+import { failureOf } from './pending-calls';
 import type { Fail } from './pending-calls';
 import { SESSION_NOT_FOUND } from './unary-calls';
 
@@ -108,6 +110,10 @@ export class UnarySessions {
         failed(ErrorCode.AUTHFAILED, refusal);
         return;
       }
+      if (isClosing(this.context.tree, credentials.sessionId)) {
+        failed(ErrorCode.CONNECTIONLOSS, SESSION_CLOSING);
+        return;
+      }
       this.context.reports.recordActivity(credentials.sessionId, caller?.name);
       if (this.context.reports.confirmedAt(credentials.sessionId) !== undefined) {
         respond();
@@ -132,7 +138,7 @@ export class UnarySessions {
     this.context.unary.verifySecret(
       credentials,
       (known) => {
-        if (known) this.terminateSession(credentials.sessionId, done);
+        if (known) this.close(credentials.sessionId, done);
         else done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
       },
       (code, message) => done({ ok: false, code, message }),
@@ -148,7 +154,38 @@ export class UnarySessions {
     return 0;
   }
 
-  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
+  /**
+   * Marks a session as closing, so that it expires by the ordinary rule, which outlasts the validity of its locks (P12). A session without
+   * ephemeral znodes holds no lock, and ends at once.
+   */
+  terminateSession(sessionId: number, force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void {
+    const { tree, unary } = this.context;
+    const fail = failureOf(done);
+    const close = (): void => this.close(sessionId, (result) => done(result.ok ? { ok: true, value: { waitMs: 0 } } : result));
+    const onMarked = (): void => {
+      const session = this.context.tree.session(sessionId);
+      if (session === undefined || session.ephemeralCount === 0) close();
+      else done({ ok: true, value: { waitMs: session.timeoutMs } });
+    };
+    if (force) close();
+    else if (isClosing(tree, sessionId)) onMarked();
+    else if (isMigrating(tree.imports.phase) && (tree.session(sessionId)?.zookeeperId ?? null) !== null)
+      fail(ErrorCode.BADARGUMENTS, `session ${sessionId} belongs to ZooKeeper until the migration has finished`);
+    else {
+      const operation = encodeSessionAuthenticated({ identities: [CLOSING_MARKER] });
+      unary.pending.submit(
+        { kind: EntryKind.sessionAuth, sessionId, operation },
+        (_zxid, { code }) => {
+          if (code === ErrorCode.OK) onMarked();
+          else if (code === ErrorCode.SESSIONEXPIRED) fail(code, `session ${sessionId} does not exist`);
+          else fail(code, `session ${sessionId} has the maximum number of identities, so it can be closed only by force`);
+        },
+        fail,
+      );
+    }
+  }
+
+  private close(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
     this.context.unary.pending.submit(
       { kind: EntryKind.command, sessionId, operation: closeOperation },
       (zxid, { code, answer }) => {

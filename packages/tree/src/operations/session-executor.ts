@@ -2,6 +2,7 @@ import { decodeUtf8, ErrorCode, isMigrating } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
 import { LOGIN_LENGTH_MAX, isLogin, withoutReplacedToken } from '../state/login';
+import { CLOSING_MARKER } from '../state/session-markers';
 import { SECRET_HASH_BYTES, type Session, type SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { EntryView, SessionChange } from '../types';
@@ -113,12 +114,17 @@ export class SessionExecutor {
     this.saver?.beforeSessionChange(session);
     session.generation += 1;
     // Anyone can derive an imported session's password, so its identities end with the connection, as they do in ZooKeeper.
-    const kept = session.zookeeperId === null ? withoutReplacedToken(session.addedIdentities, this.identities) : NO_IDENTITIES;
+    const kept =
+      session.zookeeperId === null ? withoutReplacedToken(session.addedIdentities, this.identities) : this.closingMarkerOf(session);
     const added = superuser === null ? kept : withSuperuser(kept, superuser);
     session.setIdentities(this.takenIdentities(added.length), added, this.state.hasher);
     sessions.changed(session);
     this.changes.push({ type: 'attached', sessionId, generation: session.generation });
     return ErrorCode.OK;
+  }
+
+  private closingMarkerOf({ addedIdentities }: Session): readonly string[] {
+    return this.state.featureLevel >= Feature.sessionMarkers && addedIdentities.includes(CLOSING_MARKER) ? [CLOSING_MARKER] : NO_IDENTITIES;
   }
 
   /**

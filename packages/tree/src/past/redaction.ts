@@ -1,5 +1,6 @@
 import { decodePolicy, encodePolicy, type Acl, type Identity } from '@grove/wire';
 import { decodeLogin, isLogin } from '../state/login';
+import { isMarker } from '../state/session-markers';
 import { parseOpenerMarker } from '../state/session-opener';
 
 /** Removes credential hashes and internal encodings from past values. */
@@ -30,18 +31,20 @@ export function redactAcl(acl: readonly Acl[]): readonly Acl[] {
 /** Returns the distinct identities in the credentials of a session or call. Logins are expanded, and session markers are omitted. */
 export function redactCredentials(credentials: readonly string[]): readonly Identity[] {
   const subjects = credentials
-    .filter((credential) => parseOpenerMarker(credential) === null)
+    .filter((credential) => parseOpenerMarker(credential) === null && !isMarker(credential))
     .flatMap((credential) => (isLogin(credential) ? decodeLogin(credential).identities : credential));
   return [...new Set(subjects.map(redactSubject))].map(identityOf);
 }
 
 /** Returns the names of a session as `scheme:id` strings. A login appears under its first identity, without its groups. */
 export function redactSessionNames(credentials: readonly string[]): readonly string[] {
-  const names = credentials.map((credential) => {
-    const opener = parseOpenerMarker(credential);
-    if (opener !== null) return `user:${opener.name}`;
-    return isLogin(credential) ? (decodeLogin(credential).identities[0] ?? '') : credential;
-  });
+  const names = credentials
+    .filter((credential) => !isMarker(credential))
+    .map((credential) => {
+      const opener = parseOpenerMarker(credential);
+      if (opener !== null) return `user:${opener.name}`;
+      return isLogin(credential) ? (decodeLogin(credential).identities[0] ?? '') : credential;
+    });
   return [...new Set(names.map(redactSubject))];
 }
 

@@ -1,5 +1,6 @@
 import { IdentitySet, SUPER_SCHEME, isSuper, authenticatedNames } from '../state/identity';
 import { decodeLogin, isLogin, withoutReplacedToken } from '../state/login';
+import { isMarker } from '../state/session-markers';
 import { parseOpenerMarker } from '../state/session-opener';
 import type { Principal } from '../types';
 import type { Grants } from './grants';
@@ -78,6 +79,7 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
   let isOpenerRemoved = false;
   let isAnonymous = true;
   for (const credential of credentials) {
+    if (isMarker(credential)) continue;
     const opener = parseOpenerMarker(credential);
     if (opener !== null) {
       isOpenerRemoved ||= policy?.users.get(opener.name)?.id !== opener.userId;

@@ -292,7 +292,9 @@ export class ReferenceTree {
       case 'whoAmI':
         return done({
           type: 'whoAmI',
-          identities: unique([...this.caller.session, ...this.caller.call]).map((identity) => identityOf(withoutHash(identity, ''))),
+          identities: unique([...this.caller.session, ...this.caller.call])
+            .filter((identity) => !/^(state|protocol):/.test(identity))
+            .map((identity) => identityOf(withoutHash(identity, ''))),
         });
       case 'listQuotas':
         return this.listQuotas(operation.path);

@@ -152,7 +152,6 @@ export class DiagnosticsCollector {
       diskReserveBytes,
       certificates: certificates.ends(),
       unboundZooKeeperPorts: this.zooKeeper.frontEnd?.unboundPorts ?? [],
-      ignoredLocks: this.zooKeeper.frontEnd?.ignoredLocks.findings() ?? [],
       unfinishedMove: unfinishedMove(status, configuration),
       security,
       exposures: exposuresOf(configuration, engine.diagnosis.policy()),

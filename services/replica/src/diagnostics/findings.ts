@@ -28,7 +28,6 @@ export interface HealthInputs {
   readonly certificates: readonly CertificateExpiry[];
   readonly backup?: BackupHealth | null;
   readonly unboundZooKeeperPorts: readonly number[];
-  readonly ignoredLocks?: readonly ReplicaFinding[];
   readonly unfinishedMove?: readonly ReplicaFinding[];
   readonly security?: readonly ReplicaFinding[];
   readonly exposures: readonly Exposure[];
@@ -85,7 +84,7 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const own = [bootstrap, serving, state, disk, processor, certificates, exposure, unboundPorts, clients, memory].flatMap((check) => [
     ...check(facts),
   ]);
-  own.push(...(facts.ignoredLocks ?? []), ...(facts.unfinishedMove ?? []), ...(facts.security ?? []));
+  own.push(...(facts.unfinishedMove ?? []), ...(facts.security ?? []));
   const ofAll = reportsClusterFindings
     ? [elections, clusterTime, refusedWrites, unfinishedImport, sessions, quotas, staleBackup].flatMap((check) => [...check(facts)])
     : [];

@@ -9,7 +9,6 @@ import {
   decodeOpenSessionRequest,
   decodeSaveSnapshotRequest,
   decodeSavedSnapshotPart,
-  decodeTerminateSessionRequest,
   encodeCloseSessionResponse,
   encodeImportStateResponse,
   encodeKeepAliveResponse,
@@ -26,6 +25,7 @@ import { statusReport } from '../process/status-report';
 import { version } from '../version';
 import { retryAfterMs } from './call-failure';
 import { operationRoutes } from './operation-routes';
+import { terminateSessionRoute } from './terminate-session-route';
 import { refuse, respond, route, whenPermitted, type UnaryReply, type UnaryRoutes } from './unary-method';
 
 /**
@@ -66,11 +66,7 @@ export function maintenanceRoutes(engine: EngineApi, { maxFrameBytes }: EngineOp
         engine.transferLeadership(number === 0 ? null : number, respond(reply, encodeNewLeader)),
       ),
     ),
-    TerminateSession: route(decodeTerminateSessionRequest, ({ call, sessionId }, reply, caller) => {
-      const done = respond(reply, () => new Uint8Array(0));
-      if (sessionId < 1) reply.failed({ code: ErrorCode.BADARGUMENTS, message: 'session_id must be positive' });
-      else whenPermitted(engine, { ...call, caller }, 'terminateSession', reply, () => engine.terminateSession(sessionId, done));
-    }),
+    TerminateSession: terminateSessionRoute(engine),
     SaveSnapshot: route(decodeSaveSnapshotRequest, (call, reply, caller) =>
       reply.parts((sink) => engine.saveSnapshot({ ...call, caller }, withVersion(sink))),
     ),

@@ -161,8 +161,8 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: caller?.identities ?? [] });
   }
 
-  terminateSession(_sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    done({ ok: true, value: { zxid: 31 } });
+  terminateSession(_sessionId: number, _force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void {
+    done({ ok: true, value: { waitMs: 0 } });
   }
 
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void } {
@@ -233,7 +233,10 @@ export class FakeEngine implements EngineApi {
     }),
     caughtUpMembers: () => [],
     quotas: () => [],
-    newestChildren: () => null,
+    stat: () => null,
+    childrenUpTo: () => [],
+    ephemeralsOf: () => [],
+    isNativeSession: () => false,
     largestWatchCount: () => 0,
     policy: () => null,
     superuserPasswordBytes: () => null,

@@ -2,7 +2,7 @@ import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import type { ZooKeeperConnection } from './connection';
-import type { IgnoredLocks } from './ignored-locks';
+import type { IgnoredLock } from './ignored-lock';
 import type { ShownSessionIds } from './shown-session-ids';
 
 /** Dependencies shared by all ZooKeeper connections of a replica. */
@@ -13,7 +13,8 @@ export interface ConnectionServices {
   readonly sessionIds: ShownSessionIds;
   /** Null unless a keytab is configured. */
   readonly kerberos: KerberosService | null;
-  readonly ignoredLocks: IgnoredLocks | null;
+  /** Logs a refused lock node, whose client only sees an error code. */
+  readonly reportIgnoredLock?: (ignored: IgnoredLock, address: string) => void;
   readonly packetBytesMax: number;
   /** Logs a request above the size limit, whose client only sees its connection close. */
   readonly reportOversized?: (bytes: number, address: string) => void;

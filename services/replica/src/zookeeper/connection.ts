@@ -22,7 +22,8 @@ import { inActiveScope } from '../process/fault-scope';
 import { countSessionStream } from '../process/v8-settings';
 import { logClampedTimeout } from '../process/misdirected-clients';
 import type { ConnectionServices } from './connection-services';
-import { LockObserver } from './lock-observer';
+import type { IgnoredLock } from './ignored-lock';
+import { LockGuard } from './lock-guard';
 import { ReplySource, PendingReplies } from './pending-replies';
 import { writeChange } from './reconfig';
 import { ReplyTranslation, isSessionGone, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
@@ -74,6 +75,8 @@ const GET_DATA_OVERHEAD_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
  * client's socket is not being read.
  */
 const PING_MS = 1_000;
+/** The type of a pending request that this front end has made itself, to undo a create. No opcode has this value. */
+const UNDO = -1_000;
 
 /**
  * One ZooKeeper client connection. It translates packets to and from the frames of an engine session stream, so the session has the same
@@ -92,7 +95,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private readonly requests: RequestTranslation;
   private readonly pending = new PendingReplies();
   private readonly admission: RequestAdmission;
-  private readonly locks: LockObserver;
+  private readonly locks: LockGuard;
   private readonly writer = new JuteWriter();
   private readonly replies: ReplyTranslation;
   private readonly backlog: WriteBacklog;
@@ -145,8 +148,11 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.statistics = statistics;
     this.packets = new PacketStream(host.packetBytesMax);
     this.requests = new RequestTranslation(host.knowsClientBuffer ? host.responseBytesMax - GET_DATA_OVERHEAD_BYTES : undefined);
-    this.locks = new LockObserver(host.engine.diagnosis, (ignored) => host.ignoredLocks?.record(ignored, caller.address ?? ''));
-    this.admission = new RequestAdmission(this.requests, this.pending, caller, host, this.locks);
+    this.locks = new LockGuard(host.engine.diagnosis, this.writer, {
+      undo: (ignored) => this.undo(ignored),
+      release: () => this.release(),
+    });
+    this.admission = new RequestAdmission(this.requests, this.pending, caller, host);
     this.backpressure = new CapacityWait(this.readOn, () => this.disconnect());
     const configOf = (version: number, data: Uint8Array): Uint8Array => host.configText(version, data);
     const dataResponseBytesMax = host.knowsClientBuffer ? host.responseBytesMax : Infinity;
@@ -373,6 +379,24 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.changeTimer = null;
   }
 
+  private undo(ignored: IgnoredLock): void {
+    const { pending, stream } = this;
+    if (stream === null) return;
+    this.host.reportIgnoredLock?.(ignored, this.caller.address ?? '');
+    // No request may be queued behind a membership change. The client's next connection undoes the create.
+    if (this.admission.change !== null) return this.disconnect();
+    const request = new SessionRequestBuilder();
+    request.request(pending.nextId, 0, 0, 0, encodeOperation({ type: 'delete', path: ignored.znode, version: null }));
+    pending.push(0, UNDO, ReplySource.engine, 0, 0, this.host.nowMs(), null);
+    stream.receive(request.take());
+  }
+
+  private release(): void {
+    this.flush();
+    this.stream?.drained?.();
+    this.updateFlowControl();
+  }
+
   private connect(): void {
     const { packets, host } = this;
     const request = readConnectRequest(new JuteReader(packets.buffer, packets.start, packets.end));
@@ -464,7 +488,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     if (this.phase === 'ended') return;
     // Output that waits for a confirmation is never sent, because the session may have expired. AUTHFAILED renews no session.
     this.flush();
-    if (this.awaitsConfirmation && this.wasRefused) {
+    if ((this.awaitsConfirmation || this.locks.holdsOutput) && this.wasRefused) {
       this.writer.take();
       writeBareReply(this.writer, Xid.auth, 0, ErrorCode.AUTHFAILED);
       this.writeOutput();
@@ -520,6 +544,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       readOnly: this.knowsReadOnly ? session.readOnly : null,
     });
     this.statistics.sent(1);
+    if (this.resumedId !== 0n) this.locks.onResumed(session.sessionId);
     // Now that the connect response is written, send the locally generated replies to any requests that the client pipelined after the
     // connect request.
     this.sendLocalReplies();
@@ -534,9 +559,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     const xid = pending.headXid();
     const type = pending.headType();
     const note = pending.headNote();
-    this.statistics.answered(xid, type, response.zxid, this.nowMs - pending.headAtMs());
+    if (type !== UNDO) this.statistics.answered(xid, type, response.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
-    this.locks.onAnswer(xid, type, response.code, response.zxid);
+    if (type === UNDO) {
+      if (this.locks.onUndone(response.code)) this.sendLocalReplies();
+      else this.disconnectDeferred();
+      return;
+    }
     if ((type === OpCode.auth || type === OpCode.sasl) && response.code !== 0 && response.code !== ErrorCode.AUTHFAILED) {
       // Clients treat any result except AUTHFAILED as successful authentication. For other errors, disconnect instead of replying, so that
       // the client retries.
@@ -550,6 +579,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       return;
     }
     if (response.code === ErrorCode.AUTHFAILED) this.onRefused();
+    const start = this.writer.position;
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, response.code);
     else if (type === OpCode.sasl) this.writeSaslReply(xid, response.code, this.admission.takeSaslReply());
     else if (!this.replies.reply(xid, type, response, note, this.host.knowsClientBuffer)) {
@@ -558,6 +588,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       this.disconnectDeferred();
       return;
     }
+    if (response.code === 0 && (type === OpCode.create || type === OpCode.create2)) this.locks.onCreated(start);
     if (pending.length > 0 && pending.headSource() >= ReplySource.here) this.sendLocalReplies();
   }
 
@@ -572,7 +603,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   onEnded(code: number): void {
     if (this.phase === 'starting') this.statistics.all.refused(code === ErrorCode.CONNECTIONLOSS ? 'unavailable' : 'session');
     // A client that has closed its session no longer relies on it.
-    if (code === 0) this.awaitsConfirmation = false;
+    if (code === 0) {
+      this.awaitsConfirmation = false;
+      this.locks.onSessionClosed();
+    }
     const isRefused = code === ErrorCode.AUTHFAILED;
     if (this.phase === 'starting') {
       if (code === ErrorCode.BADARGUMENTS) this.host.reportAhead?.(this.lastZxidSeen, this.socket.remoteAddress ?? '');
@@ -664,6 +698,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
    * session for two thirds of the timeout after any packet, and that period must end before the session can expire (P12).
    */
   private flush(): void {
+    if (this.locks.holdsOutput) return;
     const isUrgent = this.writer.position > this.pingReplyBytes;
     if (this.writer.position === 0 || (this.awaitsConfirmation && isUrgent === this.awaitsUrgently)) return;
     this.awaitsUrgently = isUrgent;
@@ -680,9 +715,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     setImmediate(
       inActiveScope(() => {
         this.awaitsConfirmation = false;
-        this.flush();
-        this.stream?.drained?.();
-        this.updateFlowControl();
+        this.release();
       }),
     );
   };
@@ -751,7 +784,6 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.backpressure.end();
     this.hold();
     this.backlog.release();
-    this.locks.close();
     countSessionStream(-1);
     this.host.closed(this);
   }

@@ -5,14 +5,12 @@ import type { Core } from '../seam';
 import { AdminCommands } from './admin-commands';
 import { adminServer } from './admin-http';
 import { GatedPort, type SuspendableListener } from './gated-port';
-import { IgnoredLocks } from './ignored-locks';
 import { MigrationGate } from './migration-gate';
 import { ZooKeeperServer } from './server';
 
 /** The listeners that stand in for a ZooKeeper server. They are bound only while the migration gate is open. */
 export class ZooKeeperFrontEnd {
   readonly commands: AdminCommands;
-  readonly ignoredLocks: IgnoredLocks;
   readonly server: ZooKeeperServer;
   readonly gate: MigrationGate;
   /** Null unless `--zookeeper-rehearsal-port` is set. */
@@ -30,8 +28,7 @@ export class ZooKeeperFrontEnd {
     const { configuration, metrics, logger } = core;
     const plaintext = new PlaintextConnections('zookeeper', metrics, logger);
     const refused = metrics.refusalCounter('zookeeper');
-    this.ignoredLocks = new IgnoredLocks(logger, metrics.ignoredLocksTotal);
-    this.server = new ZooKeeperServer(engine, configuration, clientPort, refused, plaintext, kerberos, logger, false, this.ignoredLocks);
+    this.server = new ZooKeeperServer(engine, configuration, clientPort, refused, plaintext, kerberos, logger);
     const { rehearsalPort: port } = configuration.zooKeeper;
     if (port !== null) {
       // A rehearsal's connections stay out of the series that describe the real clients.

@@ -4,7 +4,6 @@ import { OpCode } from '@grove/zookeeper-wire';
 import { GssapiExchange } from '../kerberos/gssapi-exchange';
 import type { ConnectionServices } from './connection-services';
 import { DigestMd5 } from './digest-md5';
-import type { LockObserver } from './lock-observer';
 import { ReplySource, type PendingReplies } from './pending-replies';
 import { membershipChangeOf } from './reconfig';
 import { countLocalRequest } from './request-counting';
@@ -44,7 +43,6 @@ export class RequestAdmission {
     private readonly pending: PendingReplies,
     private readonly caller: Caller,
     private readonly host: Pick<ConnectionServices, 'reconfigDistance' | 'engine' | 'kerberos' | 'isRehearsal'>,
-    private readonly locks: LockObserver,
   ) {
     const address = caller.identities.find((identity) => identity.startsWith('ip:'))?.slice('ip:'.length) ?? '';
     this.kerberos = host.kerberos === null ? null : new GssapiExchange(host.kerberos, address);
@@ -94,7 +92,6 @@ export class RequestAdmission {
     const error = refused === 0 ? requests.write(writer, pending.nextId) : refused;
     if (error === 0) {
       pending.push(view.xid, view.type, ReplySource.engine, 0, size, nowMs, requests.note);
-      this.locks.onRequest(requests);
       return true;
     }
     writer.truncate(start);

@@ -75,11 +75,6 @@ export class RequestTranslation {
     return this.text(this.view.path);
   }
 
-  /** Returns the path of the request, after `read`. */
-  pathText(): string {
-    return this.text(this.view.path);
-  }
-
   private text({ start, end }: ByteRange): string {
     return TEXT.decode(this.reader.buffer.subarray(start, end));
   }

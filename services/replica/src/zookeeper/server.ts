@@ -19,7 +19,6 @@ import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
 import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import type { SuspendableListener } from './gated-port';
-import type { IgnoredLocks } from './ignored-locks';
 import { ServerFacts } from './server-facts';
 import { ShownSessionIds } from './shown-session-ids';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
@@ -57,7 +56,6 @@ export class ZooKeeperServer {
     logger: Pick<Logger, 'log'> = { log: () => undefined },
     /** True for the server of `--zookeeper-rehearsal-port`. */
     isRehearsal = false,
-    ignoredLocks: IgnoredLocks | null = null,
   ) {
     this.statistics = new ServerStatistics((reason) => {
       if (reason in zooKeeperReasons && reason !== 'tls_abandoned') this.refusedClients += 1;
@@ -80,13 +78,19 @@ export class ZooKeeperServer {
     const unwritten: TotalBacklog = { bytes: 0 };
     const packetBytesMax = Math.min(maxFrameBytes, maxDataBytes + PACKET_OVERHEAD_BYTES);
     const oversized = new RefusalLog(logger, OVERSIZED_LOG_MS);
+    const refusedLocks = new RefusalLog(logger);
     const remedy = 'send smaller requests, or raise --data-max-bytes on all replicas';
     this.host = {
       engine,
       isRehearsal,
       sessionIds,
       kerberos,
-      ignoredLocks,
+      reportIgnoredLock: (ignored, address) =>
+        refusedLocks.warn(
+          "refused a ZooKeeper client's lock node, because its recipe would ignore an earlier one",
+          { ...ignored, address, remedy: 'change the naming or the path; see docs/guides/sharing-locks.md' },
+          ignored.recipe,
+        ),
       packetBytesMax,
       reportOversized: (bytes, address) =>
         oversized.warn('closed a ZooKeeper connection because a request is too large', {

@@ -20,7 +20,7 @@ export interface Disruption {
 async function closeSessions(stage: Stage): Promise<void> {
   const endpoint = stage.cluster.endpoint(await stage.cluster.leader());
   const outcomes = await Promise.allSettled(
-    (await stage.sessionIds()).map((id) => terminateSession(endpoint, id, { auth: superuser.auth })),
+    (await stage.sessionIds()).map((id) => terminateSession(endpoint, id, { auth: superuser.auth, force: true })),
   );
   // A session may have ended since it was listed.
   for (const outcome of outcomes) if (outcome.status === 'rejected') expect(outcome.reason).toMatchObject({ name: 'SESSIONEXPIRED' });

@@ -134,7 +134,7 @@ export class FaultInjector {
   private sessionClosures({ history: { name }, network }: PipelineWorker): Faults {
     const close = async (endpoint: string): Promise<boolean> => {
       const session = (await listSessions(endpoint, {}, { timeoutMs: 1_000 })).find(({ address }) => network.isSourceOf(address));
-      if (session !== undefined) await terminateSession(endpoint, session.sessionId, { timeoutMs: 1_000 });
+      if (session !== undefined) await terminateSession(endpoint, session.sessionId, { timeoutMs: 1_000, force: true });
       return session !== undefined;
     };
     // Another fault may have made the replica unavailable.

@@ -25,7 +25,7 @@ export const sessionScenarios: Scenarios = {
     const client = await connect({ sessionTimeoutMs: 4_000 });
     const { path } = await client.call('create', { path: `${root}/a`, data: '', kind: 'ephemeral' });
     const { stat } = await client.call('getData', { path });
-    await terminateSession(clusters.main.endpoint(1), stat.ownerSessionId, { auth: superuser.auth });
+    await terminateSession(clusters.main.endpoint(1), stat.ownerSessionId, { auth: superuser.auth, force: true });
     await client.awaitEvents('sessionLost');
   },
 

@@ -1,5 +1,6 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -15,14 +16,23 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.retry.ExponentialBackoffRetry;
+import org.apache.zookeeper.AsyncCallback.Create2Callback;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Stat;
 
-/** Reads "acquire ID RECIPE PATH" and "release ID" from stdin. Prints "held ID" and "released ID". */
+/** Reads "acquire ID RECIPE PATH" and "release ID" from stdin. Prints "held ID", "refused ID" and "released ID". */
 final class CuratorParticipant {
     private interface Work {
         void run() throws InterruptedException;
     }
 
+    private static String servers;
+
     public static void main(String[] args) throws Exception {
+        servers = args[0];
         Map<String, CountDownLatch> releases = new ConcurrentHashMap<>();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         try (CuratorFramework client = CuratorFrameworkFactory.newClient(args[0], new ExponentialBackoffRetry(50, 10))) {
@@ -36,11 +46,13 @@ final class CuratorParticipant {
                 }
                 Thread thread = new Thread(() -> {
                     try {
-                        hold(client, words[2], words[3], () -> {
+                        hold(client, words[2], words[3], words[1], () -> {
                             System.out.println("held " + words[1]);
                             release.await();
                         });
                         System.out.println("released " + words[1]);
+                    } catch (KeeperException.BadArgumentsException error) {
+                        System.out.println("refused " + words[1]);
                     } catch (Exception error) {
                         error.printStackTrace();
                         System.exit(1);
@@ -52,16 +64,43 @@ final class CuratorParticipant {
         }
     }
 
+    /** The elections do not pass an error to the application, so this client observes the response to their create. */
+    private static CuratorFramework reportingRefusals(String id) {
+        CuratorFramework client = CuratorFrameworkFactory.builder().connectString(servers).retryPolicy(new ExponentialBackoffRetry(50, 10))
+            .zookeeperFactory((hosts, timeoutMs, watcher, readOnly) -> new ZooKeeper(hosts, timeoutMs, watcher, readOnly) {
+                @Override
+                public String create(String path, byte[] data, List<ACL> acl, CreateMode mode, Stat stat, long ttl)
+                        throws KeeperException, InterruptedException {
+                    try {
+                        return super.create(path, data, acl, mode, stat, ttl);
+                    } catch (KeeperException.BadArgumentsException error) {
+                        System.out.println("refused " + id);
+                        throw error;
+                    }
+                }
+
+                @Override
+                public void create(String path, byte[] data, List<ACL> acl, CreateMode mode, Create2Callback done, Object context, long ttl) {
+                    super.create(path, data, acl, mode, (code, requested, unused, name, stat) -> {
+                        if (code == KeeperException.Code.BADARGUMENTS.intValue()) System.out.println("refused " + id);
+                        done.processResult(code, requested, unused, name, stat);
+                    }, context, ttl);
+                }
+            }).build();
+        client.start();
+        return client;
+    }
+
     private static void hold(InterProcessLock lock, Work work) throws Exception {
         lock.acquire();
         work.run();
         lock.release();
     }
 
-    private static void hold(CuratorFramework client, String recipe, String path, Work work) throws Exception {
+    private static void hold(CuratorFramework client, String recipe, String path, String id, Work work) throws Exception {
         switch (recipe) {
             case "LeaderLatch" -> {
-                try (LeaderLatch latch = new LeaderLatch(client, path)) {
+                try (LeaderLatch latch = new LeaderLatch(reportingRefusals(id), path)) {
                     latch.start();
                     latch.await();
                     work.run();
@@ -69,7 +108,7 @@ final class CuratorParticipant {
             }
             case "LeaderSelector" -> {
                 CountDownLatch done = new CountDownLatch(1);
-                LeaderSelector selector = new LeaderSelector(client, path, new LeaderSelectorListenerAdapter() {
+                LeaderSelector selector = new LeaderSelector(reportingRefusals(id), path, new LeaderSelectorListenerAdapter() {
                     @Override
                     public void takeLeadership(CuratorFramework unused) throws InterruptedException {
                         work.run();

@@ -70,13 +70,14 @@ Examples:
                                     count the sessions of each host`;
 
 const sessionCloseHelp = `
-The session's ephemeral znodes are deleted, and its client gets SESSIONEXPIRED. To find session IDs, use
-\`grove sessions\` or \`grove holders\`.
+The session's requests and renewals are refused at once. If it has ephemeral znodes, the command then waits
+about one session timeout, until none of its locks is valid. Then they are deleted, and its client gets
+SESSIONEXPIRED. Ctrl-C ends only the wait. To find session IDs, use \`grove sessions\` or \`grove holders\`.
 
 With --user, all sessions of that user are closed. For a user with a password, its watch streams end too.
 Clients that still have a valid credential log in again, so change a leaked password first.
 
-Warning: ${FENCING_WARNING}
+Warning for --force: ${FENCING_WARNING}
 
 If the cluster has a superuser or an access policy, you must authenticate as a superuser (--auth).
 
@@ -135,6 +136,7 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
     .command('close')
     .argument('[id]', 'session ID', parseSessionId)
     .option('--user <name>', 'close all sessions of a user, or of an identity such as oidc:alice')
+    .option('--force', 'release the locks at once, although their holder may still be running')
     .description('close a session, which releases its locks and deletes its ephemeral znodes')
     .addHelpText('after', sessionCloseHelp)
     .action(toAction(closeSession));

@@ -1,6 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { parseLockNode } from '@grove/lock-rules';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
@@ -25,7 +24,6 @@ export async function holders(context: Context, path: string, options: { readonl
     const queue = await withClient(context, (client) => readHolders(client, path, clients));
     if (context.output === 'json') context.terminal.out(json(queue.map(jsonHolder)));
     else context.terminal.out(textOf(context, queue));
-    noteKazoo(context, queue);
     return;
   }
   const printed = { last: '' };
@@ -75,7 +73,6 @@ async function follow(
     if (state !== printed.last) {
       if (context.output === 'json') context.terminal.out(`${state}\n`);
       else context.terminal.out(printed.last === '' ? '' : '\n', textOf(context, queue));
-      noteKazoo(context, queue);
     }
     printed.last = state;
     await context.terminal.drained();
@@ -88,16 +85,6 @@ async function follow(
       if (hasChanged) wake();
     });
   }
-}
-
-/** The states follow from the order of the lock nodes, but kazoo ignores the nodes of other libraries by default. */
-function noteKazoo({ terminal }: Context, queue: readonly Holder[]): void {
-  const isKazoo = ({ znode }: Holder): boolean => parseLockNode(znode)?.isKazoo === true;
-  const firstKazoo = queue.find(isKazoo);
-  if (firstKazoo?.holds !== false) return;
-  terminal.hint(
-    `${firstKazoo.znode} has kazoo's naming, and the holder does not. If it belongs to kazoo without extra_lock_patterns, it holds the lock too; run \`grove check\``,
-  );
 }
 
 function textOf(context: Context, queue: readonly Holder[]): string | Table {

@@ -67,7 +67,7 @@ Examples:
 
 const holdersHelp = `
 Lists holders and waiters in queue order, including clients of the TypeScript recipes, RecipeService, Curator
-and kazoo. To evict a holder, delete its lock node (the "znode" field of --output json).
+and kazoo. To evict a holder, pass its session to grove session close.
 
 Columns:
   SINCE        when the client joined the queue, by the cluster's clock

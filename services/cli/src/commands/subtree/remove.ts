@@ -9,6 +9,7 @@ import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError 
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';
+import { releaseLocks } from './release-locks';
 
 const UNDELETABLE: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
 
@@ -51,15 +52,17 @@ export async function remove(context: Context, paths: readonly string[], options
   const results: (Deletion & { readonly path: string })[] = [];
   await withDeletions(context, async (client, deleteTree) => {
     const { version } = options;
+    const released = options.force === true ? new Set<string>() : await releaseLocks(context, client, paths, options);
     for (const path of paths) {
       try {
-        const deletion = isRecursive
-          ? await deleteTree(path)
-          : { deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted };
-        results.push({ path, ...deletion });
+        if (released.has(path)) results.push({ path, deleted: 1 });
+        else if (isRecursive) results.push({ path, ...(await deleteTree(path)) });
+        else results.push({ path, deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted });
       } catch (error) {
         if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
-        if (options.force === true && hasCode(error, ErrorCode.NONODE)) {
+        // A container is deleted after its last lock node.
+        const mayBeGone = options.force === true || [...released].some((znode) => znode.startsWith(`${path}/`));
+        if (mayBeGone && hasCode(error, ErrorCode.NONODE)) {
           results.push({ path, deleted: 0 });
           if (hasWildcard(path)) terminal.note(`grove: ${path} does not exist, and ${WILDCARD_HINT}`);
         } else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);

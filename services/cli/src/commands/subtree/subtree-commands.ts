@@ -13,6 +13,10 @@ const removeHelp = `
 With -r, a subtree of up to 10,000 znodes is deleted atomically. A larger subtree is deleted in several writes; if
 the command is interrupted, run it again. The root and the subtrees under /zookeeper are refused.
 
+If a znode is a live lock node, its owner's session is first closed, as by grove session close. That takes about
+one session timeout, and needs the same permission. With --force, the session stays open, and the lock passes to
+the next waiter while its holder may still be running.
+
 After deleting ${UNDO_HINT_ZNODES_MIN} or more znodes of a subtree, the command prints the grove restore command that undoes this, if
 the cluster records history.
 
@@ -53,7 +57,7 @@ Examples:
 
 export function addSubtreeCommands(program: Command, toAction: ToAction): void {
   addRecursiveOption(program.command('rm <path...>').description('delete znodes or subtrees'), 'also delete all descendants')
-    .option('-f, --force', 'ignore paths that do not exist')
+    .option('-f, --force', 'ignore paths that do not exist, and delete live lock nodes at once')
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .addHelpText('after', removeHelp)
     .action(toAction(remove));

@@ -1,9 +1,10 @@
-// Reads "acquire ID Lock PATH" and "release ID" from stdin. Prints "held ID" or "failed ID", and
+// Reads "acquire ID Lock PATH" and "release ID" from stdin. Prints "held ID" or "refused ID", and
 // "released ID".
 package main
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -25,16 +26,19 @@ func main() {
 	}
 }
 
-// hold uses its own session, because only closing the session removes the node of a failed Lock.
+// hold uses its own session, and releases the lock by closing it.
 func hold(id, path string, release <-chan struct{}) {
 	conn, _, err := zk.Connect(strings.Split(os.Args[1], ","), 30*time.Second, zk.WithLogInfo(false))
 	if err != nil {
 		panic(err)
 	}
-	if zk.NewLock(conn, path, zk.WorldACL(zk.PermAll)).Lock() == nil {
+	switch err := zk.NewLock(conn, path, zk.WorldACL(zk.PermAll)).Lock(); {
+	case err == nil:
 		fmt.Println("held", id)
-	} else {
-		fmt.Println("failed", id)
+	case errors.Is(err, zk.ErrBadArguments):
+		fmt.Println("refused", id)
+	default:
+		panic(err)
 	}
 	<-release
 	conn.Close()
