@@ -142,6 +142,8 @@ export interface UnaryCall {
   readonly lockSessionId?: number;
   /** True if the call neither waits for nor uses its identity's share of the replica. It must never be set from a request. */
   readonly isExempt?: boolean;
+  /** True if the call is accepted even from an anonymous caller. Permissions still apply. It must never be set from a request. */
+  readonly isOwn?: boolean;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
@@ -386,6 +388,18 @@ export interface EngineApi extends PeerEvents {
     credentials: readonly Credential[],
     done: (result: SessionResult<readonly string[]>) => void,
   ): void;
+  /**
+   * Like `authenticate`, but adds the password login with which the session was opened, and ignores that user's password. Does not refuse
+   * an anonymous caller, and does not renew the session. Fails with SESSIONEXPIRED if the session cannot be renewed.
+   */
+  authenticateInSession(
+    session: SessionCredentials,
+    caller: Caller | undefined,
+    credentials: readonly Credential[],
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void;
+  /** Returns the paths of a session's ephemeral znodes under `below`. The caller of this method is responsible for checking permissions. */
+  ephemeralsOf(sessionId: number, below: string): readonly string[];
   keepAlive(
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,

@@ -294,6 +294,19 @@ export class Engine implements EngineApi {
     this.orFail(this.serving, done)?.unarySessions.authenticate(caller, credentials, done);
   }
 
+  authenticateInSession(
+    session: SessionCredentials,
+    caller: Caller | undefined,
+    credentials: readonly Credential[],
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void {
+    this.orFail(this.servingCalls, done)?.unarySessions.authenticateInSession(session, caller, credentials, done);
+  }
+
+  ephemeralsOf(sessionId: number, below: string): readonly string[] {
+    return this.serving?.tree.ephemeralsOf(sessionId, below, Infinity).paths ?? [];
+  }
+
   keepAlive(
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,

@@ -162,7 +162,7 @@ type HoldRequest struct {
 	Permits int32 `protobuf:"varint,4,opt,name=permits,proto3" json:"permits,omitempty"`
 	// The lock node expires after this many milliseconds without a call; 0 for the server's default
 	// session timeout (normally 10 seconds). Clamped like a session timeout. Only the value in the
-	// first call is used.
+	// first call is used, and only without `call.session_id`.
 	TimeoutMs int32 `protobuf:"varint,5,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
 	// Data that describes the caller to others, such as its name or address. Stored when the lock
 	// node is created, and updated if a later call has different data.
@@ -182,7 +182,11 @@ type HoldRequest struct {
 	// LeaderLatch waits for; without this field, a LeaderLatch on the same path leads at the same time. Only the value in
 	// the first call is used.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
-	// The caller's credentials. The other fields of CallOptions are ignored.
+	// The caller's credentials, and two options that require feature level 8. The other fields are ignored.
+	//   - `session_id` and `session_secret`, the same in every call: this session owns the lock node, and each call renews
+	//     it. The node lasts until it is released or the session ends. If the session was opened with a password, the call
+	//     keeps that login, even after the password has changed. A release requires no credentials.
+	//   - `zxid_before_first_attempt`: a first call that is delayed until its `id` is forgotten creates no lock node.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -316,7 +320,10 @@ type HoldResponse struct {
 	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The path of the lock node. To write to Grove only while holding the lock, put a `check` of this path and the write
 	// into one Multi.
-	Znode         string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
+	Znode string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
+	// The session that owns the lock node; 0 if the state is LOST. Send it as `lock_session_id` with every write that
+	// begins while the lock is held.
+	SessionId     int64 `protobuf:"varint,8,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -398,6 +405,13 @@ func (x *HoldResponse) GetZnode() string {
 		return x.Znode
 	}
 	return ""
+}
+
+func (x *HoldResponse) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
 }
 
 // FollowHoldersRequest subscribes to the holders and waiters of a path.
@@ -650,7 +664,7 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\belection\x18\n" +
 	" \x01(\bR\belection\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\a\n" +
-	"\x05_data\"\xc6\x01\n" +
+	"\x05_data\"\xe5\x01\n" +
 	"\fHoldResponse\x12)\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x13.grove.v1.HoldStateR\x05state\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x03R\x05token\x12\x19\n" +
@@ -658,7 +672,9 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x05ahead\x18\x04 \x01(\x05R\x05ahead\x12\x16\n" +
 	"\x06holder\x18\x05 \x01(\fR\x06holder\x12\x16\n" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x14\n" +
-	"\x05znode\x18\a \x01(\tR\x05znode\"\x9f\x01\n" +
+	"\x05znode\x18\a \x01(\tR\x05znode\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\b \x01(\x03R\tsessionId\"\x9f\x01\n" +
 	"\x14FollowHoldersRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x05R\x05limit\x122\n" +

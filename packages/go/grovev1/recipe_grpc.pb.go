@@ -30,16 +30,16 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // RecipeService is served by every replica. Each caller is represented by a lock node: an ephemeral
-// sequential znode under the path, as in Curator's recipes, owned by a session that the server
-// manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
+// sequential znode under the path, as in Curator's recipes, owned by the caller's session or by one
+// that the server manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
 // CoordinationService.
 type RecipeServiceClient interface {
 	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica. While the
 	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
-	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. A caller that
-	// makes no call for `timeout_ms` loses its lock node.
+	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. Unless it
+	// passes its own session, a caller that makes no call for `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
-	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
+	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent, so retry it after CONNECTIONLOSS,
 	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
 	// `retryable` is `false`, release this `id` and start again with a new one.
 	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall
@@ -94,16 +94,16 @@ type RecipeService_FollowHoldersClient = grpc.ServerStreamingClient[FollowHolder
 // for forward compatibility.
 //
 // RecipeService is served by every replica. Each caller is represented by a lock node: an ephemeral
-// sequential znode under the path, as in Curator's recipes, owned by a session that the server
-// manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
+// sequential znode under the path, as in Curator's recipes, owned by the caller's session or by one
+// that the server manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
 // CoordinationService.
 type RecipeServiceServer interface {
 	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica. While the
 	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
-	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. A caller that
-	// makes no call for `timeout_ms` loses its lock node.
+	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. Unless it
+	// passes its own session, a caller that makes no call for `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
-	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
+	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent, so retry it after CONNECTIONLOSS,
 	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
 	// `retryable` is `false`, release this `id` and start again with a new one.
 	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall

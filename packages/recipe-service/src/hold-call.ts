@@ -10,6 +10,7 @@ import type { QueueView } from './path-queues';
 import { deriveLockNodeKeys, type LockNodeKeys } from './lock-node-keys';
 import type { QueueSnapshot } from './queue-snapshot';
 import { checkForeignSemaphores } from './semaphore-check';
+import { releaseInSession } from './session-release';
 import { asAuthenticated, type Failure, type Result, type CallerAuth } from './ports';
 
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
@@ -22,6 +23,7 @@ const EXEMPT_INTERVAL_MS = 100;
 const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
+const OTHER_SESSION = 'the lock node for this ID belongs to another session; send the same session, or none, in every call';
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -49,7 +51,7 @@ export class HoldCall implements QueueListener {
   constructor(
     private readonly deps: RecipeServiceDeps,
     private readonly request: HoldRequest,
-    private readonly auth: CallerAuth,
+    private auth: CallerAuth,
     private readonly reply: (result: Result<HoldResponse>) => void,
   ) {
     this.keys = deriveLockNodeKeys(request.path, request.id);
@@ -62,6 +64,22 @@ export class HoldCall implements QueueListener {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message: problem });
       return;
     }
+    const { deps, request, keys, auth } = this;
+    const { session } = request;
+    if (session === undefined) this.lookUp();
+    else if (request.release) {
+      const released = this.onSuccess(() => this.lose(RELEASED));
+      releaseInSession(deps, request, session, keys, auth, released);
+    } else {
+      const authenticated = this.onSuccess((identities: readonly string[]) => {
+        this.auth = asAuthenticated(auth, identities);
+        this.lookUp();
+      });
+      deps.ports.engine.authenticateInSession(session, auth.caller, auth.credentials, authenticated);
+    }
+  }
+
+  private lookUp(): void {
     const known = this.deps.nodeCache.get(this.keys.prefix);
     if (known === undefined) this.find();
     else {
@@ -79,14 +97,19 @@ export class HoldCall implements QueueListener {
 
   private find(): void {
     const { calls, ports } = this.deps;
-    const { token, path } = this.request;
-    this.isExempt = token !== 0 && ports.engine.findSession(this.keys.secret, token) !== 0;
+    const { token, path, session } = this.request;
+    const prefix = childOf(path, this.keys.prefix);
+    this.isExempt =
+      token !== 0 &&
+      (session === undefined
+        ? ports.engine.findSession(this.keys.secret, token) !== 0
+        : ports.engine.ephemeralsOf(session.sessionId, path).some((each) => each.startsWith(prefix)));
     calls.waitForZxid(
       token,
       path,
       this.auth,
       this.onSuccess(() => this.readQueue(token, (seen) => this.onQueueRead(seen))),
-      this.isExempt,
+      { isExempt: this.isExempt },
     );
   }
 
@@ -132,7 +155,9 @@ export class HoldCall implements QueueListener {
     this.deps.nodeCache.add(this.keys.prefix, lockNode);
     this.lockNode = lockNode;
     this.confirmation = confirmation;
-    this.waitForLock(lockNode);
+    // In the caller's session, the result can be that of an earlier attempt, whose node may have been deleted since.
+    if (confirmation === null) this.onNodeFound(lockNode);
+    else this.waitForLock(lockNode);
   }
 
   /** Looks for the existing lock node of a caller whose ID has already been used, possibly in a call to another replica. */
@@ -167,6 +192,10 @@ export class HoldCall implements QueueListener {
       });
       return;
     }
+    if (request.session !== undefined && request.session.sessionId !== lockNode.sessionId) {
+      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message: OTHER_SESSION });
+      return;
+    }
     this.lockNode = lockNode;
     if (request.release) {
       this.release(lockNode.sessionId);
@@ -185,9 +214,18 @@ export class HoldCall implements QueueListener {
   private release(sessionId: number): void {
     this.deps.ports.engine.closeSession({ sessionId, sessionSecret: this.keys.secret }, (result) => {
       if (this.isDone) return;
-      if (result.ok || result.code === ErrorCode.SESSIONEXPIRED) this.lose(RELEASED);
+      if (result.ok) this.lose(RELEASED);
+      else if (result.code === ErrorCode.SESSIONEXPIRED) this.onSessionNotFound(sessionId, RELEASED);
       else this.settle(result);
     });
+  }
+
+  /** The session has ended, unless it is a caller's own and this call has omitted it. LOST would then hide a node that blocks the queue. */
+  private onSessionNotFound(sessionId: number, reason: string): void {
+    const { request, deps } = this;
+    const isOmitted = request.session === undefined && deps.ports.engine.ephemeralsOf(sessionId, request.path).length > 0;
+    if (isOmitted) this.settle({ ok: false, code: ErrorCode.BADARGUMENTS, message: OTHER_SESSION });
+    else this.lose(reason);
   }
 
   /**
@@ -250,7 +288,7 @@ export class HoldCall implements QueueListener {
     const { lockNode } = this;
     if (lockNode === null) return;
     this.confirmation = null;
-    const session = { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
+    const session = this.request.session ?? { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
     confirmSession(
       this.deps.ports,
       session,
@@ -260,7 +298,7 @@ export class HoldCall implements QueueListener {
         if (result.ok) {
           this.confirmation = result.value;
           this.respondIfReady();
-        } else if (result.code === ErrorCode.SESSIONEXPIRED) this.lose(NODE_GONE);
+        } else if (result.code === ErrorCode.SESSIONEXPIRED) this.onSessionNotFound(lockNode.sessionId, NODE_GONE);
         else this.fail(result);
       },
     );
@@ -326,7 +364,7 @@ export class HoldCall implements QueueListener {
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
-        this.settle({ ok: true, value: { state: 'held', token: lockNode.token, validMs, znode: lockNode.znode } });
+        this.settle({ ok: true, value: { state: 'held', ...lockNode, validMs } });
       }
       return;
     }
@@ -336,7 +374,7 @@ export class HoldCall implements QueueListener {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;
       const respondQueued = (holder: Uint8Array): void => {
-        this.settle({ ok: true, value: { state: 'queued', token: lockNode.token, ahead, holder, znode: lockNode.znode } });
+        this.settle({ ok: true, value: { state: 'queued', ...lockNode, ahead, holder } });
       };
       if (queue === null) respondQueued(NO_BYTES);
       else queue.holderData(order, respondQueued);

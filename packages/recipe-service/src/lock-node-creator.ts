@@ -18,7 +18,8 @@ export interface IdAlreadyUsed {
 
 export interface CreatedLockNode {
   readonly lockNode: LockNodeRef;
-  readonly confirmation: Confirmation;
+  /** Null if the node belongs to the caller's own session. */
+  readonly confirmation: Confirmation | null;
 }
 
 /** A request to create a lock node. */
@@ -42,7 +43,7 @@ const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCo
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, they all send a create with the
+ * Creates lock nodes, in the caller's session or each in a new one. If several replicas serve the same caller concurrently, they all send a create with the
  * same request ID. The first create succeeds, and the state machine then rejects that request ID if any other session uses it. A replica
  * that loses this race closes its session and uses the znode that the winner created.
  */
@@ -84,7 +85,7 @@ export class LockNodeCreator {
    * node. The result is null if the ID had not been used before.
    */
   consumeId(
-    { path }: HoldRequest,
+    { path, session }: HoldRequest,
     { requestId }: LockNodeKeys,
     auth: CallerAuth,
     done: (result: Result<IdAlreadyUsed | null>) => void,
@@ -97,13 +98,17 @@ export class LockNodeCreator {
         if (UNKNOWN_OUTCOME_CODES.includes(code) || code === ErrorCode.THROTTLEDOP) done({ ok: false, code, message, retryAfterMs });
         else done({ ok: true, value: code === ErrorCode.BADARGUMENTS ? { takenZxid: zxid } : null });
       },
-      { requestId },
+      { requestId, ...(session !== undefined && { session, isOwn: true }) },
     );
   }
 
   private open(creation: LockNodeRequest, creations: readonly LockNodeRequest[], done: LockNodeRequest['done']): void {
     const { engine, clock } = this.ports;
     const { request, keys, auth } = creation;
+    if (request.session !== undefined) {
+      this.create(creation, request.session, null, done);
+      return;
+    }
     // Use the current time as the time at which the leader confirmed the session. This is a safe lower bound, because the session is
     // created after this point.
     const atMs = clock.nowMs();
@@ -126,7 +131,7 @@ export class LockNodeCreator {
   private create(
     { request, keys, auth }: LockNodeRequest,
     session: SessionKey,
-    confirmation: Confirmation,
+    confirmation: Confirmation | null,
     done: LockNodeRequest['done'],
   ): void {
     const kind = request.kind ?? 'exclusive';
@@ -142,13 +147,13 @@ export class LockNodeCreator {
           return;
         }
         // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
-        if (!UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
+        if (request.session === undefined && !UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
         // A failed create also uses up the caller's ID. A create can fail, for example, if the empty lock path was deleted automatically
         // after it was read.
         if (ID_CONSUMING_CODES.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
         else done({ ok: false, code, message, retryAfterMs });
       },
-      { session, requestId: keys.requestId },
+      { session, requestId: keys.requestId, zxidBeforeFirstAttempt: request.zxidBeforeFirstAttempt ?? 0 },
     );
   }
 

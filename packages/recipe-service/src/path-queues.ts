@@ -104,7 +104,9 @@ function isDenied(result: Result<QueueView>): boolean {
  * Returns the sets of identities with which the caller can try to read the queue. The set that the most callers can share comes first, and
  * the most specific set comes last.
  */
-function readersOf({ caller, credentials }: CallerAuth): Reader[] {
+function readersOf(auth: CallerAuth): Reader[] {
+  const { caller, credentials } = auth;
+  if (caller?.authenticated !== undefined) return [ownReader(auth, caller.authenticated)];
   const identities = caller?.identities ?? [];
   const authenticatedIdentities = identities.filter((identity) => !identity.startsWith('ip:'));
   const secrets = secretsOf(credentials);

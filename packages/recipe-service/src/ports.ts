@@ -4,7 +4,16 @@ import type { Credential } from '@grove/wire';
 /** The part of the engine's API that the service uses. */
 export type RecipeServiceEngine = Pick<
   EngineApi,
-  'call' | 'authenticate' | 'openSession' | 'keepAlive' | 'closeSession' | 'findSession' | 'openWatch' | 'policyZxid'
+  | 'call'
+  | 'authenticate'
+  | 'authenticateInSession'
+  | 'ephemeralsOf'
+  | 'openSession'
+  | 'keepAlive'
+  | 'closeSession'
+  | 'findSession'
+  | 'openWatch'
+  | 'policyZxid'
 >;
 
 /** The connection identities and credentials used to authorize a call. */

@@ -120,6 +120,8 @@ export class RecipeTestCluster {
           return engine.policyZxid;
         },
         authenticate: (...args) => engine.authenticate(...args),
+        authenticateInSession: (...args) => engine.authenticateInSession(...args),
+        ephemeralsOf: (...args) => engine.ephemeralsOf(...args),
         openSession: (...args) => engine.openSession(...args),
         keepAlive: (...args) => engine.keepAlive(...args),
         closeSession: (...args) => engine.closeSession(...args),

@@ -1,5 +1,6 @@
 import { ErrorCode, POLICY_ACL, POLICY_PATH, decodeUtf8, encodePolicy, encodeUtf8, rightNames, type AccessUser } from '@grove/wire';
 import type { SessionResult } from '@grove/engine';
+import { REQUEST_ID_KEPT_MS } from '../../tree/src/state/request-ids';
 import { TestClient, create } from '../../engine/src/testing/test-client';
 import type { CallerAuth } from './index';
 import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
@@ -181,4 +182,79 @@ test('FollowHolders survives a password change, and ends when the user is remove
   change([], []);
   world.cluster.clock.run(2_000);
   expect(ends).toEqual([ErrorCode.AUTHFAILED]);
+});
+
+describe("in the caller's own session", () => {
+  function withSession() {
+    const closed = restrictedCluster();
+    const opened = closed.resultOf<{ sessionId: number; sessionSecret: Uint8Array }>((done) =>
+      closed.engine.openSession(TIMEOUT_MS, done, ANN.caller),
+    );
+    if (!opened.ok) throw new Error(opened.message);
+    const { sessionId, sessionSecret } = opened.value;
+    const session = { sessionId, sessionSecret };
+    return { ...closed, session, token: tokenOf(closed.world.held(1, { session }, ANN)) };
+  }
+
+  test('locks share the session, and a release leaves the others', () => {
+    const { world, session, token } = withSession();
+    const other = world.held(2, { id: idOf('b'), session, waitMs: 1 }, ANN);
+    expect(other).toMatchObject({ state: 'queued', sessionId: session.sessionId });
+    expect(world.held(3, { session, token, release: true }).state).toBe('lost');
+    expect(world.held(1, { id: idOf('b'), session, token: tokenOf(other) }, ANN).state).toBe('held');
+  });
+
+  test('a renewal needs no password, and ignores an outdated one', () => {
+    const { world, change, session, token } = withSession();
+    change([annWith('two')]);
+    expect([world.held(2, { session, token }, ANN).state, world.held(3, { session, token }).state]).toEqual(['held', 'held']);
+  });
+
+  test.each([
+    ['with', 1],
+    ['without', 0],
+  ])('a holder that has lost its role is refused, and can release %s its token', (_, hasToken) => {
+    const { world, change, session, token } = withSession();
+    change([annWith('one')], []);
+    expect(world.refused({ session, token }, ANN).code).toBe(ErrorCode.NOAUTH);
+    expect(world.held(3, { session, token: hasToken * token, release: true }).state).toBe('lost');
+    expect(world.held(2, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
+  });
+
+  test('no call of a removed user renews the session', () => {
+    const { world, change, session, token } = withSession();
+    change([], []);
+    world.cluster.untilConverged();
+    for (let waitedMs = 0; waitedMs < TIMEOUT_MS + 500; waitedMs += 250) {
+      expect(world.refused({ session, token }).code).toBe(ErrorCode.SESSIONEXPIRED);
+      expect(world.refused({ id: idOf('other'), session, token, release: true }).code).toBe(ErrorCode.SESSIONEXPIRED);
+      world.cluster.clock.run(250);
+    }
+    expect(world.held(2, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
+  });
+
+  test('a call with a wrong secret, or without the session, neither renews nor releases', () => {
+    const { world, session, token } = withSession();
+    for (const release of [false, true]) {
+      const wrong = { ...session, sessionSecret: new Uint8Array(16) };
+      expect(world.refused({ session: wrong, token, release }, ANN).code).toBe(ErrorCode.SESSIONEXPIRED);
+      expect(world.refused({ token, release }, ANN).code).toBe(ErrorCode.BADARGUMENTS);
+    }
+    expect(world.held(1, { session, token }).state).toBe('held');
+  });
+
+  test('a first call that arrives after the release creates no lock node, even once its ID is forgotten', () => {
+    const { world, session, token } = withSession();
+    const first = { id: idOf('late'), session, zxidBeforeFirstAttempt: token };
+    world.held(2, { ...first, release: true });
+    expect(world.held(3, first).state).toBe('lost');
+    for (let waitedMs = 0; waitedMs <= REQUEST_ID_KEPT_MS + 10_000; waitedMs += 2_000) {
+      world.held(1, { session, token });
+      world.cluster.clock.run(2_000);
+    }
+    world.held(1, { id: idOf('unused'), session, release: true });
+    expect(world.refused(first).code).toBe(ErrorCode.OUTCOMEUNKNOWN);
+    expect(world.held(1, { session, token, release: true }).state).toBe('lost');
+    expect(world.held(2, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
+  });
 });

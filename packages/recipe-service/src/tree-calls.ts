@@ -4,10 +4,12 @@ import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 export interface CallDetails {
   readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
   readonly requestId?: Uint8Array;
+  readonly zxidBeforeFirstAttempt?: number;
   readonly minZxid?: number;
   readonly linearizable?: boolean;
   readonly allowReadOnly?: boolean;
   readonly isExempt?: boolean;
+  readonly isOwn?: boolean;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -20,18 +22,16 @@ export class TreeCalls {
     operation: Operation & { readonly type: Kind },
     auth: CallerAuth,
     done: (response: UnaryAnswer<Kind>) => void,
-    { session, requestId, minZxid = 0, linearizable = false, allowReadOnly = false, isExempt = false }: CallDetails = {},
+    { session, ...details }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
     const call = {
       operation: encodeOperation(operation),
       sessionId: session?.sessionId ?? 0,
       sessionSecret: session?.sessionSecret ?? NO_BYTES,
-      linearizable,
-      allowReadOnly,
-      isExempt,
-      minZxid,
-      ...(requestId === undefined ? {} : { requestId }),
+      linearizable: false,
+      minZxid: 0,
+      ...details,
       ...auth,
     };
     const isDeferred = isWrite(operation.type);
@@ -57,7 +57,7 @@ export class TreeCalls {
   }
 
   /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */
-  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void, isExempt = false): void {
+  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void, details: CallDetails = {}): void {
     if (zxid === 0) {
       done(reached);
       return;
@@ -66,7 +66,7 @@ export class TreeCalls {
       const isReached = code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH;
       done(isReached ? reached : { ok: false, code, message, retryAfterMs });
     };
-    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { minZxid: zxid, isExempt });
+    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { ...details, minZxid: zxid });
   }
 }
 

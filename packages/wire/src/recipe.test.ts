@@ -39,7 +39,8 @@ test('Hold requests round-trip, including through the generated code', () => {
     release: false,
     credentials: [],
   };
-  for (const each of [request, few, { ...few, data: bytes() }]) {
+  const inSession = { ...few, session: { sessionId: 6, sessionSecret: bytes(7) }, zxidBeforeFirstAttempt: 5 };
+  for (const each of [request, few, { ...few, data: bytes() }, inSession]) {
     const encoded = wire.encodeHoldRequest(each);
     expect(wire.decodeHoldRequest(encoded)).toEqual(each);
     expect(wire.decodeHoldRequest(reencode(v1.HoldRequest, encoded))).toEqual(each);
@@ -56,8 +57,8 @@ test('Hold requests round-trip, including through the generated code', () => {
 
 test('Hold responses round-trip, including through the generated code', () => {
   const responses: HoldResponse[] = [
-    { state: 'queued', token: 7, ahead: 2, holder: bytes(5), znode: '/locks/one/x' },
-    { state: 'held', token: 7, validMs: 6_666, znode: '/locks/one/x' },
+    { state: 'queued', token: 7, ahead: 2, holder: bytes(5), znode: '/locks/one/x', sessionId: 6 },
+    { state: 'held', token: 7, validMs: 6_666, znode: '/locks/one/x', sessionId: 6 },
     { state: 'lost', reason: 'gone' },
   ];
   for (const response of responses) {

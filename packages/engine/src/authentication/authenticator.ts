@@ -222,7 +222,7 @@ export class Authenticator {
     }
     const user = this.users?.get(name);
     const onVerdict = (verdict: Verdict): void => {
-      if (verdict.type === 'valid' && user !== undefined) done(userLogin([`user:${name}`, `sasl:${name}`], user.id));
+      if (verdict.type === 'valid' && user !== undefined) done({ ok: true, identities: [passwordLogin(name, user.id)] });
       else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
       else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
       else {
@@ -267,6 +267,11 @@ export class Authenticator {
 /** Merges two identity lists without duplicates. A newer token replaces an older one. */
 export function mergeIdentities(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return [...new Set([...withoutReplacedToken(identities, newer), ...newer])];
+}
+
+/** Returns the login that a user's password grants. */
+export function passwordLogin(name: string, userId: string): string {
+  return encodeLogin({ identities: [`user:${name}`, `sasl:${name}`], expiresAtMs: 0, userId });
 }
 
 function userLogin(identities: readonly string[], userId: string): CallerResult {

@@ -1,6 +1,15 @@
-import { CLOSING_MARKER, openerMarkers } from '@grove/tree';
-import { EntryKind, ErrorCode, closeOperation, encodeSessionAuthenticated, encodeSessionOpened, isMigrating } from '@grove/wire';
+import { CLOSING_MARKER, openerMarkers, parseOpenerMarker } from '@grove/tree';
+import {
+  EntryKind,
+  ErrorCode,
+  closeOperation,
+  decodeUtf8,
+  encodeSessionAuthenticated,
+  encodeSessionOpened,
+  isMigrating,
+} from '@grove/wire';
 import type { Caller, Credential, SessionCredentials, SessionResult } from '../api';
+import { passwordLogin } from '../authentication/authenticator';
 import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import { messageOf } from '../responses/empty-answer';
@@ -33,9 +42,34 @@ export class UnarySessions {
     );
   }
 
+  authenticateInSession(
+    session: SessionCredentials,
+    caller: Caller | undefined,
+    credentials: readonly Credential[],
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void {
+    const { authenticator, unary } = this.context;
+    const fail: Fail = (code, message) => done({ ok: false, code, message });
+    const onVerified = (isKnown: boolean): void => {
+      const refusal = isKnown ? authenticator.renewalRefusalOf(session.sessionId) : SESSION_NOT_FOUND;
+      if (refusal !== null) return fail(ErrorCode.SESSIONEXPIRED, refusal);
+      if (isClosing(this.context.tree, session.sessionId)) return fail(ErrorCode.SESSIONEXPIRED, SESSION_CLOSING);
+      const openers = this.context.tree.session(session.sessionId)?.identities.flatMap((each) => parseOpenerMarker(each) ?? []) ?? [];
+      const isNeeded = ({ scheme, credential }: Credential): boolean =>
+        scheme !== 'password' || !openers.some(({ name }) => decodeUtf8(credential)?.startsWith(`${name}:`) === true);
+      const { authorization, ...connection } = caller ?? { identities: [] };
+      const sender = authorization === undefined || isNeeded(authorization) ? caller : connection;
+      authenticator.ofCall(sender, credentials.filter(isNeeded), (result) => {
+        if (!result.ok) fail(result.code, result.message);
+        else done({ ok: true, value: [...result.identities, ...openers.map(({ name, userId }) => passwordLogin(name, userId))] });
+      });
+    };
+    unary.verifySecret(session, onVerified, fail);
+  }
+
   /**
    * Opens a session. The session stores only the connection's identities. Passwords and tokens authorize only this call, so later calls
-   * must send their own credentials.
+   * other than Hold must send their own credentials.
    */
   openSession(
     requestedTimeoutMs: number,

@@ -2,7 +2,7 @@ import { decodeLogin, isLogin } from './login';
 
 /**
  * Prefix of the marker identity `opened-by:USER_ID\nNAME`, which records the user who opened a session with a unary call. Such a session
- * stores no login, because each later call has its own credentials. The marker prevents the session from being renewed after that user is
+ * stores no login, because each later call except Hold has its own credentials. The marker prevents the session from being renewed after that user is
  * removed. No ACL or rule can name this scheme, so the marker grants no permissions. Older versions that do not recognize the marker
  * therefore apply log entries with the same results as this version.
  */

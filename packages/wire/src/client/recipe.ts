@@ -27,16 +27,27 @@ export interface HoldRequest {
   readonly release: boolean;
   /** True if an exclusive lock is the leadership of an election. */
   readonly election?: boolean;
+  /** The caller's own session, which then owns the lock node. If it is absent, the server opens a session for the node. */
+  readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
+  /** A zxid that the caller knew before its first call with this ID. */
+  readonly zxidBeforeFirstAttempt?: number;
   readonly credentials: readonly Credential[];
+}
+
+interface HoldLockNode {
+  readonly token: number;
+  readonly znode: string;
+  /** The session that owns the lock node. */
+  readonly sessionId: number;
 }
 
 export type HoldResponse =
   /**
    * `ahead` is the number of callers that must leave the queue before the lock is granted. `holder` is the data of the first lock holder.
    */
-  | { readonly state: 'queued'; readonly token: number; readonly ahead: number; readonly holder: Uint8Array; readonly znode: string }
+  | (HoldLockNode & { readonly state: 'queued'; readonly ahead: number; readonly holder: Uint8Array })
   /** The lock is valid for `validMs` milliseconds, counted from when the caller sent the request. */
-  | { readonly state: 'held'; readonly token: number; readonly validMs: number; readonly znode: string }
+  | (HoldLockNode & { readonly state: 'held'; readonly validMs: number })
   | { readonly state: 'lost'; readonly reason: string };
 
 export interface FollowHoldersRequest {
@@ -64,11 +75,13 @@ export interface HoldersList {
   readonly zxid: number;
 }
 
-const NO_BYTES = new Uint8Array(0);
+const NO_OPTIONS: CallOptions = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
 
 export function encodeHoldRequest(request: HoldRequest): Uint8Array {
   const kind = request.kind === null ? 0 : HoldKindNumber[request.kind];
-  return messageCodec.encode('HoldRequest', { ...request, kind, call: callOf(request.credentials, 0) });
+  const { credentials, session, zxidBeforeFirstAttempt = 0 } = request;
+  const call = { ...NO_OPTIONS, ...session, credentials, zxidBeforeFirstAttempt };
+  return messageCodec.encode('HoldRequest', { ...request, kind, call });
 }
 
 /** Returns null if the input is malformed. */
@@ -76,7 +89,14 @@ export function decodeHoldRequest(bytes: Uint8Array): HoldRequest | null {
   const message = messageCodec.decode('HoldRequest', bytes);
   if (message === null) return null;
   const { call, ...request } = message;
-  return { ...request, kind: holdKinds[request.kind] ?? null, credentials: call.credentials };
+  const { credentials, sessionId, sessionSecret, zxidBeforeFirstAttempt } = call;
+  return {
+    ...request,
+    kind: holdKinds[request.kind] ?? null,
+    credentials,
+    ...(sessionId !== 0 && { session: { sessionId, sessionSecret } }),
+    ...(zxidBeforeFirstAttempt !== 0 && { zxidBeforeFirstAttempt }),
+  };
 }
 
 export function encodeHoldResponse(response: HoldResponse): Uint8Array {
@@ -87,13 +107,14 @@ export function encodeHoldResponse(response: HoldResponse): Uint8Array {
 export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
   const message = messageCodec.decode('HoldResponse', bytes);
   if (message === null) return null;
-  const { state, token, validMs, ahead, holder, reason, znode } = message;
-  if (state === 'queued') return { state, token, ahead, holder, znode };
-  return state === 'held' ? { state, token, validMs, znode } : { state, reason };
+  const { state, token, validMs, ahead, holder, reason, znode, sessionId } = message;
+  if (state === 'queued') return { state, token, ahead, holder, znode, sessionId };
+  return state === 'held' ? { state, token, validMs, znode, sessionId } : { state, reason };
 }
 
 export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8Array {
-  return messageCodec.encode('FollowHoldersRequest', { ...request, call: callOf(request.credentials, request.minZxid) });
+  const { credentials, minZxid } = request;
+  return messageCodec.encode('FollowHoldersRequest', { ...request, call: { ...NO_OPTIONS, credentials, minZxid } });
 }
 
 /** Returns null if the input is malformed. */
@@ -111,9 +132,4 @@ export function encodeHoldersList(list: HoldersList): Uint8Array {
 /** Returns null if the input is malformed. */
 export function decodeHoldersList(bytes: Uint8Array): HoldersList | null {
   return messageCodec.decode('FollowHoldersResponse', bytes);
-}
-
-function callOf(credentials: readonly Credential[], minZxid: number): CallOptions | null {
-  if (credentials.length === 0 && minZxid === 0) return null;
-  return { sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid, credentials };
 }
