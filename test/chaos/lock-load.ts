@@ -9,6 +9,7 @@ import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment
 import { LockWorkload } from '../locks/lock-workload';
 import type { SeededRandom } from '@grove/test-kit';
 import type { Zone } from './client-zones';
+import { GuardedWrites } from './guarded-writes';
 
 const USERS = ['ann', 'bob', 'cy'];
 const HOLD = '/grove.v1.RecipeService/Hold';
@@ -22,11 +23,12 @@ export interface LockLoadResult {
   readonly violations: readonly string[];
 }
 
-/** Runs the lock workload against real replicas for as long as `injectFaults` runs. `injectFaults` should stop at the first violation. */
+/** Runs the lock workload and the guarded writes against real replicas for as long as `injectFaults` runs. `injectFaults` should stop at the first violation. */
 export async function runLockLoad(
   endpoints: readonly string[],
   zones: readonly Zone[],
   random: SeededRandom,
+  javaClassPath: string | undefined,
   injectFaults: (violated: AbortSignal) => Promise<void>,
 ): Promise<LockLoadResult> {
   const { auth } = superuser;
@@ -54,11 +56,16 @@ export async function runLockLoad(
     users: await Promise.all(USERS.map((name) => newUser(name, name))),
   };
   const workload = new LockWorkload(environment);
+  const guarded = new GuardedWrites(endpoints, environment.operator, random.fork());
+  let writes;
   try {
     await workload.start();
+    await guarded.start(zones, javaClassPath);
     await injectFaults(workload.monitor.violated.signal);
     await workload.awaitProgress(PROGRESS_MS);
+    writes = await guarded.check();
   } finally {
+    await guarded.close();
     const stopped = workload.stop();
     await Promise.all([...environment.recipeClients, environment.operator].map((recipes) => recipes.close()));
     await stopped;
@@ -67,7 +74,7 @@ export async function runLockLoad(
   const { holdTurns, recipeTurns, evictions, revocations } = workload.counts;
   return {
     operations: holdTurns + recipeTurns + evictions + revocations,
-    summary: `${holdTurns} acquisitions through Hold, ${recipeTurns} through the recipes, ${evictions} evictions, ${revocations} revocations`,
-    violations: workload.monitor.violations.map((violation) => `mutual exclusion: ${violation}`),
+    summary: `${holdTurns} acquisitions through Hold, ${recipeTurns} through the recipes, ${evictions} evictions, ${revocations} revocations; ${writes.summary}`,
+    violations: [...workload.monitor.violations.map((violation) => `mutual exclusion: ${violation}`), ...writes.violations],
   };
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { javaLibrary } from '../clients/java-library';
 import { check } from './checker/check';
 import { History } from './checker/history';
 import { runIsolated } from './isolation';
@@ -136,7 +137,8 @@ class Summary {
   }
 }
 
-async function run(options: Options): Promise<number> {
+async function run(options: Options, java: ReturnType<typeof javaLibrary> | null): Promise<number> {
+  if (java !== null && 'missing' in java) console.log(`skipped: the Java worker: ${java.missing}`);
   const stopping = new AbortController();
   let firstSignalMs = 0;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
@@ -163,6 +165,7 @@ async function run(options: Options): Promise<number> {
       settings: drawSettings(seed, replicas),
       seconds,
       locks: options.lockRoundEvery > 0 && (round + 1) % options.lockRoundEvery === 0,
+      javaClassPath: java !== null && 'classPath' in java ? java.classPath : undefined,
       log: (text) => console.log(text),
       stopped: stopping.signal,
     };
@@ -203,7 +206,10 @@ async function main(): Promise<number> {
     console.log(`${violations.length} violations`);
     return violations.length === 0 ? 0 : 1;
   }
-  return (await runIsolated()) ?? (await run(options));
+  // Build the Java client before the isolation, because Maven may need the network.
+  const hasLockRound = options.lockRoundEvery > 0 && options.minutes * 60 > (options.lockRoundEvery - 1) * options.roundSeconds;
+  const java = hasLockRound ? javaLibrary() : null;
+  return (await runIsolated()) ?? (await run(options, java));
 }
 
 main().then(

@@ -56,6 +56,8 @@ export interface RoundOptions {
    * If true, runs the lock workload instead of `workloads`. The lock workload has its own checker, because it changes the access policy.
    */
   readonly locks?: boolean;
+  /** The Java client, for a lock round. Without it, the round has no Java worker. */
+  readonly javaClassPath?: string | undefined;
   readonly clientsEach: number;
   readonly thinkMs: number;
   readonly log: (text: string) => void;
@@ -172,7 +174,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     const injectFaults = (violated = options.stopped): Promise<void> =>
       faults.run(options.seconds, AbortSignal.any([options.stopped, violated]));
     if (options.locks === true) {
-      const result = await runLockLoad(cluster.endpoints(), zones.all, random.fork(), injectFaults);
+      const result = await runLockLoad(cluster.endpoints(), zones.all, random.fork(), options.javaClassPath, injectFaults);
       options.log(`  locks: ${result.summary}`);
       violations.push(...result.violations);
       lockOperations = result.operations;
