@@ -99,7 +99,9 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
         driver.signal('SIGCONT'),
       );
       expect(resource.write((await lock.ask('held')).token)).toBe(false);
-      await expect(writeIfHeld(worker.client, lock, -1)).rejects.toThrow(/failed with (NONODE|SESSIONEXPIRED|OUTCOMEUNKNOWN|AUTHFAILED)/);
+      await expect(writeIfHeld(worker.client, lock, -1)).rejects.toThrow(
+        /failed with (NONODE|LOCKEXPIRED|SESSIONEXPIRED|OUTCOMEUNKNOWN|AUTHFAILED)/,
+      );
       await lock.awaitEvents('lost');
       await expect(lock.ask('release')).rejects.toThrow('failed with LOCKLOST');
       await recover?.(worker);

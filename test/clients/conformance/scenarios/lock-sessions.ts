@@ -4,7 +4,7 @@ import { childCount, eventually, failure, upTo, type Scenarios } from '../scenar
 const HANDOVERS = 10;
 
 export const lockSessionScenarios: Scenarios = {
-  'the locks and registrations of a client share one session': needing('sessionStream', async ({ admin, connect, root }) => {
+  'the locks and registrations of a client share one session': async ({ admin, connect, root }) => {
     const client = await connect();
     await client.open('register', { path: `${root}/service`, data: '' });
     await client.open('lock', { path: `${root}/lock` });
@@ -12,7 +12,7 @@ export const lockSessionScenarios: Scenarios = {
     const { nodes } = await admin.getSubtree(root, { consistency: 'linearizable' });
     const owners = nodes.flatMap(({ stat }) => (stat?.kind === 'ephemeral' ? [stat.ownerSessionId] : []));
     expect([owners.length, new Set(owners).size]).toEqual([3, 1]);
-  }),
+  },
 
   'P12: 100 waiters of one client acquire a lock in turn': async ({ client, root: path }) => {
     expect(await client.call('contend', { path, waiters: 100 })).toEqual({ acquired: 100, overlaps: 0 });
@@ -73,8 +73,6 @@ export const lockSessionScenarios: Scenarios = {
     const proxies = await network();
     const client = await connect({ endpoints: proxies.endpoints, sessionTimeoutMs: 4_000, states: true });
     await client.open('lock', { path });
-    // In Java, the lock has a session of its own, which can expire before the one that the listener follows.
-    await client.call('create', { path: `${path}/ephemeral`, data: '', kind: 'ephemeral' });
     await eventually(() => client.received('state').at(-1)?.state ?? 'CONNECTED', 'CONNECTED');
     const start = client.received('state').length;
     const states = (): string[] =>

@@ -3,6 +3,7 @@ package grovekeeper;
 import static grove.v1.RecipeServiceGrpc.getHoldMethod;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import grove.v1.Coordination.CallOptions;
 import grove.v1.Recipe.*;
 import grovekeeper.GroveException.Code;
 import java.time.Duration;
@@ -10,8 +11,13 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One ID of the Hold call, and thus at most one lock node: from its first request until its release. */
+/**
+ * One ID of the Hold call, and thus at most one lock node: from its first request until its release. The node belongs to the
+ * client's session, so it does not expire by itself, and every claim must be released.
+ */
 final class Claim {
+    static final String SESSION_ENDED = "the session has ended";
+
     final Core core;
     final String path;
     /** The request that renews the claim. It has the fencing token once a replica has responded. */
@@ -20,30 +26,48 @@ final class Claim {
     volatile HoldResponse response = HoldResponse.getDefaultInstance();
     /** The end of the lock's validity, measured from the sending of a request. It has passed while the caller waits. */
     volatile Moment validUntil = Moment.now();
-    /** Is called if the client closes, before the release. */
-    volatile Runnable onClose = () -> {};
 
-    private final Runnable cleanup = this::onClientClose;
+    private final CallOptions options;
     private final AtomicBoolean isReleasing = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
+    private volatile boolean wasGranted;
 
-    Claim(Core core, String path, HoldRequest template) {
+    Claim(Core core, String path, HoldRequest template, Deadline deadline) throws InterruptedException {
         this.core = core;
         this.path = path;
         request = template.toBuilder()
                 .setPath(core.chroot.absolute(path))
                 .setId(UUID.randomUUID().toString())
-                .setTimeoutMs(core.sessionTimeoutMs())
                 .build();
-        core.lifecycle.cleanups.add(cleanup);
+        options = core.session.options(deadline).toBuilder()
+                .setZxidBeforeFirstAttempt(core.requests.recentZxid(core.queueing, deadline))
+                .build();
+    }
+
+    long sessionId() {
+        return options.getSessionId();
+    }
+
+    /** Returns false for a registration, which excludes nobody. */
+    boolean isLock() {
+        return request.getKind() != HoldKind.HOLD_KIND_INSTANCE;
+    }
+
+    boolean hasSession() {
+        return core.session.isCurrent(sessionId());
     }
 
     /** Creates or renews the lock node, and waits for the lock for up to {@code waitMs}, which must be positive. */
     HoldState hold(Calls calls, long waitMs, Deadline deadline) throws InterruptedException {
-        var answer = calls.send(
-                getHoldMethod(), request.toBuilder().setWaitMs((int) waitMs).build(), deadline);
-        response = answer.response();
+        var answer = send(calls, request.toBuilder().setWaitMs((int) waitMs), deadline);
+        response = answer != null && hasSession()
+                ? answer.response()
+                : HoldResponse.newBuilder()
+                        .setState(HoldState.HOLD_STATE_LOST)
+                        .setReason(SESSION_ENDED)
+                        .build();
         if (response.getState() == HoldState.HOLD_STATE_HELD) {
+            wasGranted = true;
             validUntil = validUntil.orLater(answer.rpc().sent.plusMillis(response.getValidMs()));
         }
         if (request.getToken() == 0) {
@@ -52,61 +76,69 @@ final class Claim {
         return response.getState();
     }
 
+    /** Returns null if the session has ended. */
+    private Calls.Answer<HoldResponse> send(Calls calls, HoldRequest.Builder message, Deadline deadline)
+            throws InterruptedException {
+        try {
+            return calls.send(getHoldMethod(), message.build(), options, deadline, failure -> {});
+        } catch (GroveException e) {
+            if (e.code() != Code.SESSIONEXPIRED) {
+                throw e;
+            }
+            core.session.onEnded(sessionId());
+            return null;
+        }
+    }
+
     /** Releases the claim. If the cluster does not respond soon, the release continues in the background. */
     void release() {
         Lifecycle.despiteInterrupt(() -> {
-            if (isReleasing.getAndSet(true)) {
-                released.await(Lifecycle.CLOSE_WAIT.toNanos(), NANOSECONDS);
-            } else if (!sendRelease(Lifecycle.CLOSE_WAIT)) {
-                core.lifecycle.workers.execute(this::finishRelease);
-            }
+            releaseInBackground();
+            released.await(Lifecycle.CLOSE_WAIT.toNanos(), NANOSECONDS);
         });
     }
 
     void releaseInBackground() {
-        if (!isReleasing.getAndSet(true)) {
-            core.lifecycle.workers.execute(this::finishRelease);
+        if (isReleasing.getAndSet(true)) {
+            return;
+        }
+        if (isReleasedWithSession()) {
+            released.countDown();
+        } else {
+            core.lifecycle.workers.execute(() -> {
+                Lifecycle.despiteInterrupt(this::releaseOrEndSession);
+                released.countDown();
+            });
         }
     }
 
-    /** Tries for as long as the lock node can last without a renewal. */
-    private void finishRelease() {
-        if (!sendRelease(core.settings.sessionTimeout())) {
-            onReleased();
-        }
+    private boolean isReleasedWithSession() {
+        return core.lifecycle.isClosed() || !hasSession();
     }
 
-    /** Returns false if another try may succeed. */
-    private boolean sendRelease(Duration limit) {
-        var deadline = Deadline.forCleanup(limit);
-        try {
-            // The next holder must not be overtaken by a write that this holder has given up.
-            core.requests.settleAbandonedWrites(deadline);
-            core.queueing.send(
-                    getHoldMethod(),
-                    request.toBuilder().setRelease(true).clearData().build(),
-                    deadline);
-            core.requests.onLockChange();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (GroveException e) {
-            if (e.code() == Code.TIMEOUT) {
-                return false;
+    /** Tries through any outage. If the cluster keeps refusing, only the end of the session can remove the lock node. */
+    private void releaseOrEndSession() throws InterruptedException {
+        var deadline = new Deadline(Deadline.NEVER, false, this::isReleasedWithSession);
+        for (Duration refused = Duration.ZERO; !isReleasedWithSession(); ) {
+            try {
+                if (wasGranted && isLock()) {
+                    core.settleWrites(deadline);
+                }
+                send(core.queueing, request.toBuilder().setRelease(true).clearData(), deadline);
+                core.requests.onLockChange();
+                return;
+            } catch (GroveException e) {
+                // An invalid request has created no lock node.
+                if (e.code() == Code.BADARGUMENTS || isReleasedWithSession()) {
+                    return;
+                }
+                Lifecycle.LOG.warn("The release of {} was refused: {}", path, e.getMessage());
+                NANOSECONDS.sleep(Background.RETRY_INTERVAL);
+                refused = refused.plusNanos(Background.RETRY_INTERVAL);
+                if (refused.compareTo(core.settings.sessionTimeout()) >= 0) {
+                    core.session.onEnded(sessionId());
+                }
             }
-            Lifecycle.LOG.debug("A lock node of {} remains until it expires: {}", path, e.getMessage());
         }
-        onReleased();
-        return true;
-    }
-
-    private void onClientClose() {
-        onClose.run();
-        release();
-    }
-
-    private void onReleased() {
-        core.lifecycle.cleanups.remove(cleanup);
-        released.countDown();
     }
 }

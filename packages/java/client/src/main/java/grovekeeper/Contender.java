@@ -73,13 +73,13 @@ final class Contender {
     private void step(long waitMs, Deadline deadline) throws InterruptedException {
         try {
             deadline.slice(0);
-            claim = claim == null ? new Claim(core, path, template) : claim;
+            claim = claim == null ? new Claim(core, path, template, deadline) : claim;
             if (claim.hold(core.queueing, waitMs, deadline) == HoldState.HOLD_STATE_LOST) {
                 leave();
             }
         } catch (InterruptedException | GroveException e) {
             boolean isTimeout = e instanceof GroveException failure && failure.code() == Code.TIMEOUT;
-            if (claim != null && (isTimeout || core.lifecycle.isClosed())) {
+            if (claim != null && isTimeout) {
                 claim.releaseInBackground();
                 claim = null;
             }

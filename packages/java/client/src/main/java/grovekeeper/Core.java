@@ -1,5 +1,6 @@
 package grovekeeper;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The parts of a client, which its views and recipes share. */
@@ -16,6 +17,7 @@ final class Core {
     final Calls renewals;
 
     final Session session;
+    final LockGuard guard = new LockGuard();
 
     Core(Settings settings, Consumer<SessionState> listener) {
         this.settings = settings;
@@ -42,12 +44,40 @@ final class Core {
                 || (e.code() == GroveException.Code.AUTHFAILED && dialer.credentials.isRenewable());
     }
 
+    /** Returns once no write that has begun so far can take effect any more. */
+    void settleWrites(Deadline deadline) throws InterruptedException {
+        guard.awaitWrites(deadline);
+        requests.settleAbandonedWrites(deadline);
+    }
+
+    /** Closing the session releases all locks, so it waits until no leader's task is running. */
     void close() {
-        lifecycle.close(() -> {
-            session.report(SessionState.CLOSED);
-            requests.calls.failover.close();
-            queueing.failover.close();
-            renewals.failover.close();
-        });
+        if (!lifecycle.beginClose()) {
+            return;
+        }
+        guard.checkLocks();
+        if (!lifecycle.hasLeaderTask()) {
+            finishClose();
+            return;
+        }
+        Lifecycle.LOG.info("The client keeps its locks until the task of its election has ended");
+        var closer = new Thread(
+                () -> {
+                    Lifecycle.despiteInterrupt(() -> session.renewWhile(lifecycle::hasLeaderTask));
+                    finishClose();
+                },
+                "grove-close");
+        closer.setDaemon(true);
+        closer.start();
+    }
+
+    private void finishClose() {
+        lifecycle.finishClose(
+                List.of(session::close, () -> settleWrites(Deadline.forCleanup(Lifecycle.CLOSE_WAIT))), () -> {
+                    session.report(SessionState.CLOSED);
+                    requests.calls.failover.close();
+                    queueing.failover.close();
+                    renewals.failover.close();
+                });
     }
 }

@@ -70,10 +70,6 @@ final class Deadline {
         }
     }
 
-    void shortenTo(Duration limit) {
-        end -= Math.max(0, remaining() - limit.toNanos());
-    }
-
     void onCongestion(long time) {
         end += isElastic ? time : 0;
     }

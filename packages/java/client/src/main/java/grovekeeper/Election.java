@@ -1,6 +1,7 @@
 package grovekeeper;
 
 import grove.v1.Recipe.HoldRequest;
+import java.time.Duration;
 import java.util.concurrent.*;
 
 /** A candidate that campaigns until it is closed, also through outages and refusals. */
@@ -17,7 +18,6 @@ public final class Election implements AutoCloseable {
     private final Contender contender;
     private final Task task;
     private final Background campaigner;
-    private final Lifecycle lifecycle;
     private volatile Lock leadership;
     private volatile CountDownLatch termEnded = new CountDownLatch(0);
 
@@ -25,10 +25,12 @@ public final class Election implements AutoCloseable {
         this.task = task;
         contender = new Contender(core, path, request);
         contender.join(core.settings.retryTimeout());
-        lifecycle = core.lifecycle;
-        campaigner = new Background(lifecycle);
-        campaigner.start("candidacy for " + path, this::campaign, contender::leave);
-        lifecycle.elections.add(this);
+        campaigner = new Background(core.lifecycle);
+        core.lifecycle.elections.add(this);
+        campaigner.start("candidacy for " + path, this::campaign, () -> {
+            contender.leave();
+            core.lifecycle.elections.remove(this);
+        });
     }
 
     /** Returns true if this candidate is the leader now. */
@@ -39,6 +41,8 @@ public final class Election implements AutoCloseable {
 
     private void campaign() throws InterruptedException {
         Lock lock = contender.await(campaigner.forever(), campaigner.forever()).orElseThrow();
+        var work = new CompletableFuture<Void>();
+        lock.work = work;
         leadership = lock;
         // A FutureTask is interrupted only while it runs, so a late loss cannot disturb the next term.
         var term = new FutureTask<Void>(() -> {
@@ -47,10 +51,11 @@ public final class Election implements AutoCloseable {
         });
         lock.whenLost().thenRun(() -> term.cancel(true));
         termEnded = new CountDownLatch(1);
-        if (!campaigner.isStopped()) {
+        if (!campaigner.isStopped() && lock.isHeld()) {
             term.run();
         }
         termEnded.countDown();
+        work.complete(null);
         try {
             if (lock.release() && !campaigner.isStopped()) {
                 term.get();
@@ -63,15 +68,22 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** Interrupts the task. Returns a latch that opens once the task has ended. */
-    CountDownLatch interrupt() {
-        return campaigner.interrupt() ? termEnded : new CountDownLatch(0);
+    /** Interrupts the task. Returns false if the caller must not wait for it, for example because it is the task. */
+    boolean interrupt() {
+        return campaigner.interrupt();
     }
 
-    /** Interrupts the task, and resigns once it has ended. Waits for up to 3 s for that. */
+    boolean hasTask() {
+        return termEnded.getCount() > 0;
+    }
+
+    void awaitTask(Duration limit) throws InterruptedException {
+        termEnded.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Interrupts the task, and resigns once it has ended. If that takes over 3 s, this method returns earlier. */
     @Override
     public void close() {
         campaigner.stop();
-        lifecycle.elections.remove(this);
     }
 }

@@ -37,16 +37,22 @@ final class Failover {
     Connection connection(Deadline deadline) throws InterruptedException {
         deadline.slice(0);
         var search = current.get();
-        if (search == null
-                || (search.isDone()
-                        && (search.isCompletedExceptionally()
-                                || search.join().closed.isDone()))) {
+        if (search == null || (search.isDone() && hasFailed(search))) {
             var started = new CompletableFuture<Connection>();
             if (current.compareAndSet(search, started)) {
                 started.completeAsync(this::search, dialer.lifecycle.workers);
             }
         }
         return deadline.await(current.get());
+    }
+
+    boolean isConnected() {
+        var search = current.get();
+        return search != null && search.isDone() && !hasFailed(search);
+    }
+
+    private static boolean hasFailed(CompletableFuture<Connection> search) {
+        return search.isCompletedExceptionally() || search.join().closed.isDone();
     }
 
     void onSuccess() {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class GroveClient extends Znodes implements AutoCloseable {
     /** A cluster at a lower level may ignore a field, such as the condition of a write. */
-    private static final int FEATURE_LEVEL_MIN = 7;
+    private static final int FEATURE_LEVEL_MIN = 8;
 
     private GroveClient(Core core) {
         super(core, CallOptions.getDefaultInstance(), null);
@@ -66,8 +66,8 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         int level = readLevel(core, deadline);
         if (level < FEATURE_LEVEL_MIN) {
             String detail =
-                    "the cluster is at feature level %d, but this client requires level %d; upgrade the replicas"
-                            + " to 0.5.0 or later, and run `grove member raise`";
+                    "the cluster is at feature level %d, but this client requires level %d; upgrade the replicas,"
+                            + " and run `grove member raise`";
             throw GroveException.of(Code.UNIMPLEMENTED, "", detail.formatted(Math.max(1, level), FEATURE_LEVEL_MIN));
         }
     }
@@ -150,7 +150,9 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /**
      * Interrupts the tasks of elections, and waits for up to 3 s until they have ended. Then ends all calls, watches and
-     * threads, and releases the client's locks, registrations and ephemeral znodes.
+     * threads, and releases the client's locks, registrations and ephemeral znodes. If a task is still running, or is the
+     * caller, this method returns, and the release follows after the task has ended. A write that another thread is still
+     * waiting for fails in that thread, with {@code CLOSED} or {@code OUTCOMEUNKNOWN}.
      */
     @Override
     public void close() {

@@ -28,6 +28,8 @@ public class GroveException extends RuntimeException {
         LISTTOOLONG,
         DATATOOLARGE,
         WRONGCLUSTER,
+        /** The write was not applied, because the locks that the client held when it began the write have expired. */
+        LOCKEXPIRED,
         /** The time limit of a call has elapsed. If the call was a write, it has no effect. */
         TIMEOUT,
         /** The client or the watch is closed. */

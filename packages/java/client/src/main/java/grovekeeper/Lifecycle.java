@@ -8,12 +8,13 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.*;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Owns the threads of a client, and knows what must be released before they end. */
+/** Owns the threads of a client, and ends them. */
 final class Lifecycle {
     static final Logger LOG = LoggerFactory.getLogger(GroveClient.class);
     /** How long a close waits for the cluster. Anything that is not released by then expires with its session. */
@@ -25,10 +26,8 @@ final class Lifecycle {
     final ExecutorService workers = newPool("grove-worker", Integer.MAX_VALUE, new SynchronousQueue<>());
     /** Calls the state listener, in order. */
     final ExecutorService notifier = newPool("grove-listener", 1, new LinkedBlockingQueue<>());
-    /** The functions that release the client's locks and session. */
-    final Set<Runnable> cleanups = ConcurrentHashMap.newKeySet();
 
-    /** The open elections, whose tasks must end before the client gives up their leadership. */
+    /** The elections whose threads are running. Their tasks must end before the client gives up their leadership. */
     final Set<Election> elections = ConcurrentHashMap.newKeySet();
 
     private final Semaphore firstClose = new Semaphore(1);
@@ -93,17 +92,28 @@ final class Lifecycle {
         }
     }
 
-    /** Ends all waits, runs the cleanups in parallel, calls {@code disconnect}, and ends the threads. */
-    void close(Runnable disconnect) {
+    /** Gives the tasks of elections time to end, and then ends all waits. Returns false if it was called before. */
+    boolean beginClose() {
         if (!firstClose.tryAcquire()) {
-            return;
+            return false;
         }
         Moment limit = Moment.now().plusMillis(CLOSE_WAIT.toMillis());
-        for (var ended : elections.stream().map(Election::interrupt).toList()) {
-            despiteInterrupt(() -> ended.await(limit.remaining().toNanos(), NANOSECONDS));
+        for (var election : elections.stream().filter(Election::interrupt).toList()) {
+            despiteInterrupt(() -> election.awaitTask(limit.remaining()));
         }
         isClosed = true;
-        var tasks = cleanups.stream().map(Executors::callable).toList();
+        return true;
+    }
+
+    boolean hasLeaderTask() {
+        return elections.stream().anyMatch(Election::hasTask);
+    }
+
+    /** Runs the cleanups in parallel, calls {@code disconnect}, and ends the threads. */
+    void finishClose(List<Task> cleanups, Runnable disconnect) {
+        var tasks = cleanups.stream()
+                .map(cleanup -> Executors.callable(() -> despiteInterrupt(cleanup)))
+                .toList();
         despiteInterrupt(() -> workers.invokeAll(tasks, CLOSE_WAIT.toSeconds(), SECONDS));
         disconnect.run();
         workers.shutdownNow();

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A held lock, semaphore permit or leadership. The client renews it until it is closed or lost, and a lost lock is never
- * restored. It is not reentrant, and belongs to no thread.
+ * restored. It is not reentrant, and belongs to no thread. A write that the client begins meanwhile takes effect before the
+ * next holder is admitted, or never.
  */
 public final class Lock implements AutoCloseable {
     static final String NODE_GONE = "the lock node was deleted, or its session has ended";
@@ -23,6 +24,8 @@ public final class Lock implements AutoCloseable {
             "the znode was not renewed in time; the cluster was unreachable or the process was paused";
 
     final Claim claim;
+    /** A lost lock's node is deleted only after this work has ended. */
+    volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
     private final long token;
     private final String node;
@@ -38,7 +41,7 @@ public final class Lock implements AutoCloseable {
         this.claim = claim;
         token = claim.response.getToken();
         node = claim.core.chroot.relative(claim.response.getZnode());
-        claim.onClose = () -> lose("the client was closed");
+        claim.core.guard.held.add(this);
         scheduleRenewal();
     }
 
@@ -55,7 +58,9 @@ public final class Lock implements AutoCloseable {
     /** Returns true if the lock is valid now. It checks the clock, so it is accurate immediately after a pause. */
     public boolean isHeld() {
         if (claim.core.lifecycle.isClosed()) {
-            claim.onClose.run();
+            lose("the client was closed");
+        } else if (!claim.hasSession()) {
+            lose(Claim.SESSION_ENDED);
         } else if (claim.validUntil.hasPassed()) {
             lose(expiryReason);
         }
@@ -68,7 +73,7 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. If no replica responds within 3 s, the release continues in the background.
+     * Releases the lock, after the client's running writes. If that takes over 3 s, the release continues in the background.
      *
      * @throws GroveException.LockLost if the lock was lost before, so that the work under it was not protected
      */
@@ -103,7 +108,7 @@ public final class Lock implements AutoCloseable {
     /** Returns false if the lock was lost. */
     boolean release() {
         if (isHeld() && end.compareAndSet(null, RELEASED)) {
-            nextRenewal.cancel(false);
+            onEnded();
             claim.release();
         }
         return end.get().equals(RELEASED);
@@ -139,13 +144,18 @@ public final class Lock implements AutoCloseable {
 
     void lose(String reason) {
         if (end.compareAndSet(null, reason)) {
-            nextRenewal.cancel(false);
+            onEnded();
             if (!claim.core.lifecycle.isClosed()) {
                 Lifecycle.LOG.warn("Lost {}: {}", claim.path, reason);
             }
             claim.core.lifecycle.workers.execute(
                     () -> lost.complete(GroveException.of(Code.LOCKLOST, claim.path, reason)));
-            claim.releaseInBackground();
+            work.thenRun(claim::releaseInBackground);
         }
+    }
+
+    private void onEnded() {
+        nextRenewal.cancel(false);
+        claim.core.guard.held.remove(this);
     }
 }

@@ -7,16 +7,15 @@ import grove.v1.CoordinationServiceGrpc;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Gives a client's unary calls their guarantees: a write takes effect once, and a read never returns an older state. */
 final class Requests {
-    /** A write is not resent after this time, which is well within the retention of request IDs. */
-    private static final Duration RESEND_LIMIT = Duration.ofSeconds(60);
+    /** How long a zxid serves as the one before a write's first attempt. Request IDs are retained for at least 30 s. */
+    private static final long RECENT_MS = 10_000;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -31,6 +30,9 @@ final class Requests {
     /** The request IDs of the writes whose callers have given up, and which could still take effect. */
     private final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
 
+    /** Until then, {@code highestZxid} is recent. Only a unary success counts, because a stream or an error may be stale. */
+    private volatile Moment recentUntil = Moment.now();
+
     Requests(Calls calls, Chroot chroot) {
         this.chroot = chroot;
         this.calls = calls;
@@ -42,6 +44,24 @@ final class Requests {
 
     private void observe(long zxid) {
         highestZxid.accumulateAndGet(zxid, Math::max);
+    }
+
+    private void observeRecent(Message response, Moment began) {
+        observe(response);
+        recentUntil = recentUntil.orLater(began.plusMillis(RECENT_MS));
+    }
+
+    /**
+     * Returns the zxid for a write that is about to be sent through {@code via}. Without a connection, it waits for one,
+     * because the zxid would otherwise age during an outage in which nothing was sent.
+     */
+    long recentZxid(Calls via, Deadline deadline) throws InterruptedException {
+        if (recentUntil.hasPassed() || !via.failover.isConnected()) {
+            var request = SyncRequest.newBuilder().setPath("/").build();
+            var answer = via.send(CoordinationServiceGrpc.getSyncMethod(), request, deadline);
+            observeRecent(answer.response(), answer.rpc().sent);
+        }
+        return highestZxid.get();
     }
 
     void onLockChange() {
@@ -61,12 +81,13 @@ final class Requests {
         var answer = calls.send(method, request, call.build(), deadline, failure -> observe(failure.zxid()));
         observe(answer.response());
         if (method.getType().serverSendsOneMessage()) {
+            observeRecent(answer.response(), answer.rpc().sent);
             lockChangesSeen.accumulateAndGet(changes, Math::max);
         }
         return answer;
     }
 
-    /** Sends a write with one request ID for all attempts. {@code path} is for the error message. */
+    /** Sends a write with the same request ID and preceding zxid in all attempts. {@code path} is for the error message. */
     <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, CallOptions options, Deadline deadline)
             throws InterruptedException {
@@ -74,28 +95,27 @@ final class Requests {
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
         ByteString id = ByteString.copyFrom(random);
-        // Is set once an attempt has ended in a way that allows it to take effect.
-        var resendUntil = new AtomicReference<Moment>();
+        CallOptions call = options.toBuilder()
+                .setRequestId(id)
+                .setZxidBeforeFirstAttempt(recentZxid(calls, deadline))
+                .build();
+        Moment began = Moment.now();
+        // Is true while an attempt that has ended may still take effect.
+        var isOpen = new AtomicBoolean();
         try {
-            R response = calls.send(
-                            method,
-                            request,
-                            options.toBuilder().setRequestId(id).build(),
-                            deadline,
-                            failure -> {
-                                observe(failure.zxid());
-                                if (failure.leavesOutcomeOpen()) {
-                                    resendUntil.compareAndSet(null, Moment.now().plusMillis(RESEND_LIMIT.toMillis()));
-                                    deadline.shortenTo(resendUntil.get().remaining());
-                                }
-                            })
+            R response = calls.send(method, request, call, deadline, failure -> {
+                        observe(failure.zxid());
+                        if (failure.leavesOutcomeOpen()) {
+                            isOpen.set(true);
+                        }
+                    })
                     .response();
-            resendUntil.set(null);
-            observe(response);
+            isOpen.set(false);
+            observeRecent(response, began);
             return response;
         } catch (GroveException e) {
-            if (resendUntil.get() == null || e.failure.isDefinite()) {
-                resendUntil.set(null);
+            if (!isOpen.get() || e.failure.isDefinite()) {
+                isOpen.set(false);
                 throw e;
             }
             throw GroveException.of(
@@ -103,7 +123,7 @@ final class Requests {
                     path,
                     "the write may have been applied; read the znode to find out. The cause was " + e.getMessage());
         } finally {
-            if (resendUntil.get() != null) {
+            if (isOpen.get()) {
                 abandoned.add(id);
             }
         }
@@ -111,7 +131,8 @@ final class Requests {
 
     /**
      * Makes the outcome of each abandoned write final, so that it cannot overtake a later call. A multi that changes nothing
-     * uses up the write's request ID. If the write was first, the cluster rejects the multi instead.
+     * uses up the write's request ID. If the write was first, the cluster rejects the multi instead. Once that
+     * ID is evicted, the write's own zxid makes the cluster refuse it.
      */
     void settleAbandonedWrites(Deadline deadline) throws InterruptedException {
         for (var ids = abandoned.iterator(); ids.hasNext(); ids.remove()) {

@@ -7,9 +7,10 @@ import grove.v1.Coordination.*;
 import grovekeeper.GroveException.Code;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The session for ephemeral znodes. It opens on first use, is renewed in the background, and is replaced if it ends. */
+/** The session for locks and ephemeral znodes. It opens on first use, is renewed in the background, and is replaced if it ends. */
 final class Session {
     private final Core core;
     private final Consumer<SessionState> listener;
@@ -59,7 +60,6 @@ final class Session {
         current.set(answer.response());
         report(SessionState.CONNECTED);
         if (isFirst) {
-            core.lifecycle.cleanups.add(() -> Lifecycle.despiteInterrupt(this::close));
             renewer.start("renewal of the session", this::renew, () -> {});
         }
         return answer.response();
@@ -85,7 +85,7 @@ final class Session {
             report(validUntil.hasPassed() ? SessionState.SUSPENDED : SessionState.CONNECTED);
         } catch (GroveException e) {
             if (e.code() == Code.SESSIONEXPIRED) {
-                onExpired(session.getSessionId());
+                onEnded(session.getSessionId());
             } else if (e.code() == Code.TIMEOUT) {
                 report(SessionState.SUSPENDED);
             } else {
@@ -94,14 +94,37 @@ final class Session {
         }
     }
 
-    void onExpired(long id) {
+    boolean isCurrent(long id) {
+        OpenSessionResponse session = current.get();
+        return session != null && session.getSessionId() == id;
+    }
+
+    /** Keeps the session of a closed client alive. */
+    void renewWhile(BooleanSupplier isNeeded) throws InterruptedException {
+        var deadline = new Deadline(Deadline.NEVER, false, () -> !isNeeded.getAsBoolean());
+        for (var session = current.get(); session != null && isNeeded.getAsBoolean(); ) {
+            var request = KeepAliveRequest.newBuilder()
+                    .setSessionId(session.getSessionId())
+                    .setSessionSecret(session.getSessionSecret());
+            try {
+                core.renewals.send(getKeepAliveMethod(), request.build(), deadline);
+            } catch (GroveException e) {
+                Lifecycle.LOG.debug("The session of a closed client was not renewed: {}", e.getMessage());
+            }
+            NANOSECONDS.sleep(Deadline.TICK);
+        }
+    }
+
+    /** Stops using a session. If the cluster still has it, it expires. */
+    void onEnded(long id) {
         OpenSessionResponse session = current.get();
         synchronized (reporting) {
             if (session != null && session.getSessionId() == id && current.compareAndSet(session, null)) {
-                Lifecycle.LOG.warn("Session {} has ended, and its ephemeral znodes are gone", id);
+                Lifecycle.LOG.warn("Session {} has ended, with its locks and ephemeral znodes", id);
                 report(SessionState.EXPIRED);
             }
         }
+        core.guard.checkLocks();
     }
 
     void report(SessionState next) {
@@ -118,7 +141,7 @@ final class Session {
         }
     }
 
-    private void close() throws InterruptedException {
+    void close() throws InterruptedException {
         OpenSessionResponse session = current.getAndSet(null);
         if (session != null) {
             var request = CloseSessionRequest.newBuilder()

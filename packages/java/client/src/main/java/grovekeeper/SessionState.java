@@ -1,6 +1,6 @@
 package grovekeeper;
 
-/** The state of the session that owns a client's ephemeral znodes. Each {@link Lock} has its own session and validity. */
+/** The state of the session that owns a client's locks, registrations and ephemeral znodes. */
 public enum SessionState {
     /** The session is open and confirmed. */
     CONNECTED,
@@ -8,7 +8,7 @@ public enum SessionState {
     CONNECTING,
     /** The session was not confirmed in time. Do not rely on its ephemeral znodes until it is connected again. */
     SUSPENDED,
-    /** The session has ended, and its ephemeral znodes are gone. The client opens a new session. */
+    /** The session has ended, and its locks and ephemeral znodes are lost. The client opens a new session. */
     EXPIRED,
     /** The client was closed. */
     CLOSED

@@ -98,14 +98,21 @@ public sealed class Znodes permits GroveClient {
 
     /** Returns the readable znodes of a subtree, or none if its root is missing. A large subtree is not read atomically. */
     public Subtree subtree(String path) throws InterruptedException {
-        return subtree(path, 0, deadline());
+        return subtree(path, 0, false, deadline());
     }
 
-    Subtree subtree(String path, int depth, Deadline deadline) throws InterruptedException {
+    /** If {@code needsRoot} is true, a root that is visible but unreadable is an error too. */
+    Subtree subtree(String path, int depth, boolean needsRoot, Deadline deadline) throws InterruptedException {
         var request = GetSubtreeRequest.newBuilder().setPath(absolute(path)).setMaxDepth(depth);
         List<Node> nodes = new ArrayList<>();
         while (true) {
             var page = read(getGetSubtreeMethod(), request.build(), deadline);
+            if (needsRoot
+                    && page.getNodesList().stream()
+                            .anyMatch(node ->
+                                    node.getUnreadable() && node.getPath().equals(request.getPath()))) {
+                throw GroveException.of(Code.NOAUTH, path, "");
+            }
             page.getNodesList().stream()
                     .filter(node -> !node.getUnreadable())
                     .forEach(node ->
@@ -171,6 +178,12 @@ public sealed class Znodes permits GroveClient {
 
     /** Atomically replaces a znode's data. {@code change} gets null for a missing znode, must not return null, and may run again. */
     public Node update(String path, UnaryOperator<byte[]> change) throws InterruptedException {
+        try (var write = core.guard.beginWrite()) {
+            return update(path, change, write);
+        }
+    }
+
+    private Node update(String path, UnaryOperator<byte[]> change, LockGuard.Write write) throws InterruptedException {
         Deadline deadline = deadline();
         while (true) {
             Node old;
@@ -186,7 +199,7 @@ public sealed class Znodes permits GroveClient {
             var request = putRequest(path, change.apply(old == null ? null : old.data()))
                     .setExpectedMzxid(old == null ? ABSENT : old.stat().mzxid());
             try {
-                var response = core.requests.write(getPutMethod(), request.build(), path, NO_OPTIONS, deadline);
+                var response = send(getPutMethod(), request.build(), path, NO_OPTIONS, write, deadline);
                 return new Node(path, request.getData(), response.getStat());
             } catch (GroveException.BadVersion conflict) {
                 // The next read sees the conflicting write, because the error has reported its zxid.
@@ -248,7 +261,7 @@ public sealed class Znodes permits GroveClient {
         return results;
     }
 
-    /** Returns the paths of the client's ephemeral znodes that start with {@code prefix}. Lock nodes are not included. */
+    /** Returns the paths of the client's ephemeral znodes that start with {@code prefix}, including its lock nodes. */
     public List<String> ephemerals(String prefix) throws InterruptedException {
         Deadline deadline = deadline();
         var request = GetEphemeralsRequest.newBuilder()
@@ -338,7 +351,7 @@ public sealed class Znodes permits GroveClient {
         return read(method, request, deadline());
     }
 
-    private <Q extends Message, R extends Message> R read(MethodDescriptor<Q, R> method, Q request, Deadline deadline)
+    <Q extends Message, R extends Message> R read(MethodDescriptor<Q, R> method, Q request, Deadline deadline)
             throws InterruptedException {
         return core.requests.read(method, request, readOptions, deadline).response();
     }
@@ -346,12 +359,28 @@ public sealed class Znodes permits GroveClient {
     private <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, boolean needsSession) throws InterruptedException {
         Deadline deadline = deadline();
-        CallOptions options = needsSession ? core.session.options(deadline) : NO_OPTIONS;
+        try (var write = core.guard.beginWrite()) {
+            CallOptions session = needsSession ? core.session.options(deadline) : NO_OPTIONS;
+            return send(method, request, path, session, write, deadline);
+        }
+    }
+
+    private <Q extends Message, R extends Message> R send(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            String path,
+            CallOptions session,
+            LockGuard.Write write,
+            Deadline deadline)
+            throws InterruptedException {
         try {
-            return core.requests.write(method, request, path, options, deadline);
+            var options = session.toBuilder().setLockSessionId(write.lockSessionId);
+            return core.requests.write(method, request, path, options.build(), deadline);
         } catch (GroveException e) {
             if (e.code() == Code.SESSIONEXPIRED) {
-                core.session.onExpired(options.getSessionId());
+                core.session.onEnded(session.getSessionId());
+            } else if (e.code() == Code.LOCKEXPIRED) {
+                core.session.onEnded(write.lockSessionId);
             }
             throw e;
         }

@@ -69,17 +69,18 @@ class FeatureLevelTest {
     }
 
     @Test
-    void refusesAClusterBelowLevel7() throws IOException {
-        String endpoint = serve(6);
+    void refusesAClusterBelowLevel8() throws IOException {
+        String endpoint = serve(7);
         var error = assertThrows(GroveException.class, () -> GroveClient.connect(endpoint));
         assertTrue(
-                error.getMessage().matches("UNIMPLEMENTED: .*feature level 6.*0.5.0 or later.*grove member raise.*"),
+                error.getMessage()
+                        .matches("UNIMPLEMENTED: .*feature level 7.*upgrade the replicas.*grove member raise.*"),
                 error::getMessage);
     }
 
     @Test
     void doesNotMistakeAStartingReplicaForAnOldCluster() throws IOException {
-        String endpoint = serve(7);
+        String endpoint = serve(8);
         assertDoesNotThrow(() -> GroveClient.connect(endpoint).close());
     }
 }

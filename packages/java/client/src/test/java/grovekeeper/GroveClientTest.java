@@ -95,6 +95,67 @@ class GroveClientTest {
     }
 
     @Test
+    void keepsTheLeadershipUntilASlowTaskHasEndedWhoeverClosesTheClient() throws Exception {
+        for (String closer : List.of("client", "election-and-client", "task")) {
+            String path = "/slow-" + closer;
+            var started = new CountDownLatch(1);
+            var mayEnd = new Semaphore(0);
+            var timeout = Duration.ofSeconds(4);
+            try (var observer = connect();
+                    var grove =
+                            builder(replica.endpoints()).sessionTimeout(timeout).connect()) {
+                Election election = grove.elect(path, bytes("a"), leadership -> {
+                    if (closer.equals("task")) {
+                        grove.close();
+                    }
+                    started.countDown();
+                    mayEnd.acquireUninterruptibly();
+                });
+                started.await();
+                if (closer.startsWith("election")) {
+                    election.close();
+                }
+                grove.close();
+                // Only one case waits until a session that is not renewed would have expired.
+                Thread.sleep(closer.equals("task") ? timeout.toMillis() + 1_000 : 0);
+                observer.sync();
+                assertEquals(Optional.of("a"), observer.leader(path).map(Leader::text), closer);
+                mayEnd.release();
+                eventually(() -> observer.leader(path).isEmpty());
+            }
+        }
+    }
+
+    @Test
+    void aCacheWhoseRootBecomesUnreadableKeepsItsContentAndReportsTheError() throws Exception {
+        var events = new LinkedBlockingQueue<String>();
+        var listener = new Cache.Listener() {
+            @Override
+            public void onChange(String path, Optional<Node> node) {
+                events.add(path + "=" + node.map(Node::text).orElse("deleted"));
+            }
+
+            @Override
+            public void onError(GroveException error) {
+                events.add(error.code().name());
+            }
+        };
+        try (var grove = connect()) {
+            grove.create("/unreadable/a", bytes("1"), CreateOption.PARENTS);
+            Cache cache = grove.cache("/unreadable", listener);
+            grove.setAcl("/unreadable", List.of(new Acl("world:anyone", Acl.ALL & ~Acl.READ)), Znodes.ANY_VERSION);
+            assertEquals("NOAUTH", events.poll(20, SECONDS));
+            assertEquals(Optional.of(Code.NOAUTH), cache.error().map(GroveException::code));
+            assertEquals(2, cache.nodes().size());
+            grove.set("/unreadable", bytes("2"));
+            grove.setAcl("/unreadable", List.of(new Acl("world:anyone", Acl.ALL)), Znodes.ANY_VERSION);
+            assertEquals("/unreadable=2", events.poll(20, SECONDS));
+            eventually(() -> cache.error().isEmpty());
+            assertEquals(List.of(), List.copyOf(events));
+        }
+    }
+
+    @Test
     void rejectsArgumentsThatTheProtocolWouldMisread() throws Exception {
         assertThrows(IllegalArgumentException.class, () -> CreateOption.acl(List.of()));
         try (var grove = connect()) {

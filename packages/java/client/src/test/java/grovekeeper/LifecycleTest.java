@@ -30,8 +30,7 @@ class LifecycleTest {
                 Blocked.start(() -> grove.get("/")),
                 Blocked.start(() -> grove.cache("/")),
                 Blocked.start(() -> grove.leader("/election")),
-                Blocked.start(() -> grove.register("/service", bytes(""))),
-                Blocked.start(() -> grove.create("/a", bytes(""), CreateOption.EPHEMERAL)));
+                Blocked.start(() -> grove.register("/service", bytes(""))));
     }
 
     private static Set<Thread> threadsExcept(Set<Thread> known) {
@@ -87,12 +86,17 @@ class LifecycleTest {
             Blocked write = Blocked.start(() -> grove.put("/outage", bytes("")));
             interrupted.addAll(newWaits(grove));
             closed.addAll(newWaits(grove));
+            interrupted.add(Blocked.start(() -> grove.create("/a", bytes(""), CreateOption.EPHEMERAL)));
+            Blocked laterWrite = Blocked.start(() -> grove.create("/b", bytes(""), CreateOption.EPHEMERAL));
 
             interrupted.forEach(wait -> wait.thread().interrupt());
             interrupted.forEach(wait -> assertInstanceOf(InterruptedException.class, wait.failure()));
             assertTimeout(Duration.ofSeconds(6), grove::close);
             closed.forEach(wait -> assertEquals(Code.CLOSED, ((GroveException) wait.failure()).code()));
             assertInstanceOf(GroveException.OutcomeUnknown.class, write.failure());
+            // The code depends on whether the write was sent before the client noticed the outage.
+            Code code = ((GroveException) laterWrite.failure()).code();
+            assertTrue(Set.of(Code.CLOSED, Code.OUTCOMEUNKNOWN).contains(code), code::name);
         }
         eventually(() -> threadsExcept(before).isEmpty());
     }
