@@ -130,7 +130,7 @@ func (c *Client) formGroup(ctx context.Context, path string, members int) (isCom
 	}
 	data, _ := json.Marshal(names)
 	for i, name := range names {
-		ops[i] = OpSet(childPrefix(path)+name, data, IfVersion(0))
+		ops[i] = OpSet(childPrefix(path)+name, data, IfVersion(0), asInternal)
 	}
 	_, err = c.Multi(ctx, ops...)
 	return true, ignoring(err, ErrNoNode, ErrBadVersion, ErrOutcomeUnknown, ErrOperationTimeout)

@@ -21,12 +21,13 @@ const minAuditDelay = 2 * time.Second
 type Change struct {
 	// Node is the new state of the znode, or its last state if it was deleted.
 	Node
-	// Deleted is true if the znode was deleted or is no longer readable.
+	// Deleted is true if the znode was deleted.
 	Deleted bool
 }
 
 // Cache is a local copy of the readable znodes of a subtree. It reloads itself if its watch falls too far behind, or if
-// permissions change. While it may not list the root, the cache is empty and Err returns the reason.
+// permissions change. A cached znode that becomes unreadable keeps its last state, and Err returns [ErrNoAuth] until it
+// is readable again or deleted.
 //
 // A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
 // reloading. The exception is the result of a write that creates an [Ephemeral] znode.
@@ -43,7 +44,7 @@ type Cache struct {
 	// stale is signaled if the cache must be loaded again, and reportable if changes is not empty.
 	stale, reportable chan struct{}
 
-	// The remaining fields require view.mu. nodes is nil while the cache has no content.
+	// The remaining fields require view.mu. nodes is nil before the first load.
 	nodes map[string]Node
 	// backlog holds the events since the start of the load in progress. It is nil between loads.
 	backlog []*pb.WatchEvent
@@ -136,7 +137,7 @@ func (c *Cache) reload() {
 	sleep(c.ctx, backoff(3))
 	if err := c.load(c.ctx); err != nil {
 		if !codeOf(err).isTransient() {
-			c.report(err, func() { c.replace(nil) })
+			c.report(err)
 			sleep(c.ctx, recoveryInterval)
 		}
 		signal(c.stale)
@@ -154,29 +155,71 @@ func (c *Cache) load(ctx context.Context) error {
 		c.client.locked(c.subscribe)
 		request.PageToken = nil
 		subtree, err := c.client.listSubtree(ctx, request, &options{needsLeader: true})
-		nodes := make(map[string]Node, len(subtree.Nodes))
+		nodes, unreadable := make(map[string]Node, len(subtree.Nodes)), map[string]bool{}
 		for _, node := range subtree.Nodes {
-			if !node.Unreadable {
+			if node.Unreadable {
+				unreadable[node.Path] = true
+			} else {
 				nodes[node.Path] = node
 			}
 		}
 		c.mu.Lock()
 		backlog, interruption := c.backlog, c.interruption
+		if c.audit != nil {
+			c.audit.Stop()
+		}
 		c.audit, c.loadTime = nil, min(time.Since(start), time.Second)
+		var denial error
 		if c.backlog = nil; err == nil && interruption == nil {
 			for _, event := range backlog {
 				c.apply(nodes, event)
 			}
-			if c.replace(nodes) || c.problem != nil {
+			denial = c.keepUnreadable(nodes, unreadable)
+			isRecovered := denial == nil && c.problem != nil
+			if isRecovered {
 				c.problem = nil
+			}
+			if c.replace(nodes) || isRecovered {
 				c.notify()
 			}
 		}
-		c.mu.Unlock()
+		if c.mu.Unlock(); denial != nil {
+			c.report(denial)
+		}
 		if err != nil || codeOf(interruption) != ErrCompacted {
 			return cmp.Or(err, interruption)
 		}
 		sleep(ctx, backoff(failures))
+	}
+}
+
+// keepUnreadable copies the cached znodes that a listing could not show into nodes. It returns an error if there are any,
+// and requires c.mu.
+func (c *Cache) keepUnreadable(nodes map[string]Node, unreadable map[string]bool) (denial error) {
+	for path, node := range c.nodes {
+		if _, ok := nodes[path]; ok {
+			continue
+		}
+		hiding := path
+		for !unreadable[hiding] && hiding != c.path {
+			hiding = session.ParentOf(hiding)
+		}
+		if unreadable[hiding] {
+			nodes[path] = node
+			denial = newError(ErrNoAuth, hiding, "the znode is no longer readable, so the cache keeps its last state")
+		}
+	}
+	if denial != nil {
+		// The deletion of an unreadable znode has no event.
+		c.scheduleAudit()
+	}
+	return denial
+}
+
+// scheduleAudit requires c.mu.
+func (c *Cache) scheduleAudit() {
+	if c.audit == nil {
+		c.audit = time.AfterFunc(max(minAuditDelay, 100*c.loadTime), func() { signal(c.stale) })
 	}
 }
 
@@ -238,9 +281,7 @@ func (c *Cache) apply(nodes map[string]Node, event *pb.WatchEvent) (change Chang
 		return Change{Node: old, Deleted: true}, exists
 	case !exists && event.Path != c.path && nodes[session.ParentOf(event.Path)].Path == "":
 		// The parent is unreadable or already deleted. Only a listing shows whether the znode is visible anyway.
-		if c.audit == nil {
-			c.audit = time.AfterFunc(max(minAuditDelay, 100*c.loadTime), func() { signal(c.stale) })
-		}
+		c.scheduleAudit()
 	case event.Stat == nil:
 		// The data is no longer available.
 		signal(c.stale)

@@ -14,7 +14,7 @@ import (
 const clientClosed = "the client was closed"
 
 // minFeatureLevel is required because a cluster at a lower level may ignore a field, such as the condition of a write.
-const minFeatureLevel = 7
+const minFeatureLevel = 8
 
 // Client is a connection to a Grove cluster. A program normally needs only one.
 type Client struct {
@@ -29,6 +29,7 @@ type Client struct {
 	// recipes owns the ephemeral znodes of the recipes, and carries their reads and watches. main carries all other
 	// requests that do not concern the ephemeral znodes of a Session.
 	main, recipes *sessionStream
+	held          *heldLocks
 	// ctx ends when Close is called.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -36,7 +37,7 @@ type Client struct {
 	// mu guards queue, its sessions and the watchers. It also orders additions to owned before the wait in Close.
 	mu    sync.Mutex
 	queue session.Queue
-	// progress is signaled after requests may have been answered or given up.
+	// progress is signaled after requests may have been answered or given up, and after a task has ended.
 	progress sync.Cond
 	// owned counts the sessions that have not been released yet.
 	owned sync.WaitGroup
@@ -49,6 +50,8 @@ type Client struct {
 	stateSource *sessionStream
 	// queueMemories is ordered by the time of use, and requires mu.
 	queueMemories []*queueMemory
+	// tasks holds the locks under which a callback is running, and requires mu.
+	tasks map[*Lock]struct{}
 
 	closing  sync.Once
 	closeErr error
@@ -56,14 +59,14 @@ type Client struct {
 
 // Connect connects to a cluster and verifies the credentials. If no replica is available, it retries until ctx ends or
 // [Config.RetryTimeout] has passed. It fails at once with [ErrAuthFailed], [ErrTLS] or [ErrWrongCluster], and
-// also if the port or the TLS settings are wrong for every endpoint. A cluster below feature level 7 causes
+// also if the port or the TLS settings are wrong for every endpoint. A cluster below feature level 8 causes
 // [ErrUnimplemented].
 func Connect(ctx context.Context, config Config) (*Client, error) {
 	config, err := config.resolve(os.Getenv)
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{config: config, root: chroot(config.Chroot)}
+	c := &Client{config: config, root: chroot(config.Chroot), held: newHeldLocks(), tasks: map[*Lock]struct{}{}}
 	c.progress.L = &c.mu
 	c.nameHeader = clientNameHeader(config.ClientName)
 	c.pool, c.control = newPools(config)
@@ -164,7 +167,7 @@ func (c *Client) requireFeatureLevel(ctx context.Context) error {
 		return err
 	}
 	return newError(ErrUnimplemented, "", "the cluster is at feature level %d, but this client requires level %d; "+
-		"upgrade the replicas to 0.5.0 or later, and run `grove member raise`", max(1, info.FeatureLevel), minFeatureLevel)
+		"upgrade the replicas, and run `grove member raise`", max(1, info.FeatureLevel), minFeatureLevel)
 }
 
 func (c *Client) locked(fn func()) {

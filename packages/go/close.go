@@ -2,9 +2,7 @@ package grove
 
 import (
 	"context"
-	"time"
 
-	"grovekeeper.example/grove/internal/clock"
 	"grovekeeper.example/grove/internal/session"
 )
 
@@ -19,30 +17,46 @@ func (d *droppedWrites) add(r *session.Request, count int) {
 	}
 }
 
-// Close first waits for the pipelined writes, for at most [Config.RetryTimeout], or until the cluster has been unavailable
-// for 3 s. It does not wait for a write whose context has ended.
+// err returns nil if no write was dropped.
+func (d droppedWrites) err(closed string) error {
+	if d == (droppedWrites{}) {
+		return nil
+	}
+	return newError(ErrOutcomeUnknown, "", "the %s was closed with incomplete pipelined writes: %d with an unknown outcome, and %d never sent",
+		closed, d.unknown, d.unsent)
+}
+
+// Close first waits for the pipelined writes, for at most [Config.RetryTimeout]. It does not wait for a write whose context
+// has ended. If pipelined writes got no answer, and [Pending.Wait] had not reported that before the call, Close returns
+// [ErrOutcomeUnknown] with their numbers, and logs it. Further calls return the same result.
 //
-// It then ends all calls, watches and caches with [ErrClosed], and releases all locks, registrations and sessions. Holders
-// lose their locks, so wait for running work first. If the cluster is unreachable, the release is given up after a few
-// seconds, and the lock nodes and sessions expire.
+// It then ends all calls, watches and caches with [ErrClosed], cancels the contexts of all holders, and releases all locks,
+// registrations and sessions. If the cluster is unreachable, the release is given up after a few seconds, and the lock
+// nodes and sessions expire.
 //
-// If pipelined writes got no answer, and [Pending.Wait] had not reported that before the call, Close logs their numbers. It
-// returns nil, unless [Config.StrictClose] makes it return them in an [ErrOutcomeUnknown]. Further calls return the same result.
+// Locks and registrations are released only after the callbacks of [Client.Lead], [Client.WithLock], [Queue.Take] and
+// [Client.WithDoubleBarrier] have returned. If that takes more than 3 s, Close returns, and the release follows later.
 func (c *Client) Close() error {
 	c.closing.Do(func() {
 		c.locked(func() { c.isClosing = true })
 		c.flush(context.Background(), nil)
 		c.locked(func() { c.cancel(newError(ErrClosed, "", clientClosed)) })
-		c.owned.Wait()
-		c.pool.close()
-		c.control.close()
-		var dropped droppedWrites
-		if c.locked(func() { dropped = c.dropped }); dropped != (droppedWrites{}) {
-			if c.config.StrictClose {
-				c.closeErr = newError(ErrOutcomeUnknown, "", "the client was closed with incomplete pipelined writes: %d with an unknown outcome, "+
-					"and %d never sent", dropped.unknown, dropped.unsent)
-			}
-			c.config.Logger.Warn("grove: pipelined writes were not completed", "unknown", dropped.unknown, "unsent", dropped.unsent)
+		finish := func() {
+			c.owned.Wait()
+			c.pool.close()
+			c.control.close()
+		}
+		// The wait has a limit, because the caller can be one of the callbacks.
+		if c.awaitTasks(cleanupTimeout, anyLock) {
+			finish()
+		} else {
+			c.config.Logger.Warn("grove: the closed client keeps its locks until their callbacks have returned")
+			go finish()
+			<-c.main.released
+		}
+		if c.locked(func() { c.closeErr = c.dropped.err("client") }); c.closeErr != nil {
+			// A deferred call discards the result.
+			c.config.Logger.Error("grove: pipelined writes were not completed", "error", c.closeErr)
 		}
 	})
 	return c.closeErr
@@ -50,10 +64,7 @@ func (c *Client) Close() error {
 
 // flush waits for the pipelined writes of one session, or of all if only is nil.
 func (c *Client) flush(ctx context.Context, only *session.Session) {
-	start := clock.Now()
-	isRecent := func(at time.Time) bool { return clock.Now().Sub(at) < cleanupTimeout }
 	c.settle(ctx, idempotent, func(r *session.Request) bool {
-		return r.IsWrite && r.IsPendingPipelined() && (only == nil || r.Session == only) &&
-			(c.config.StrictClose || isRecent(start) || isRecent(c.main.lastReady))
+		return r.IsWrite && r.IsPendingPipelined() && (only == nil || r.Session == only)
 	})
 }

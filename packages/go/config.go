@@ -56,9 +56,6 @@ type Config struct {
 	// takes to carry messages does not count. Established watches and queued lock requests are retried without a limit.
 	// Default: 30 s.
 	RetryTimeout time.Duration
-	// StrictClose makes [Client.Close] wait for pipelined writes through an outage, for up to RetryTimeout, and fail if some
-	// got no answer. Default: Close gives up after an outage of 3 s, and only logs such writes.
-	StrictClose bool
 	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:
 	// [slog.Default].
 	Logger *slog.Logger

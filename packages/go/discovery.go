@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Discovery is a live list of the instances of a service. While the service's path is not readable, the list is empty and
-// Err returns the reason.
+// Discovery is a live list of the instances of a service. While the service's path is not readable, the list keeps its
+// last state and Err returns the reason.
 type Discovery struct {
 	*view
 	cache *Cache

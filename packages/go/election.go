@@ -36,7 +36,7 @@ func electionOptions(data []byte, opts []ElectionOption) *options {
 
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
 // when ctx ends or the leadership is lost. After a loss, Lead waits for fn to return, logs its result, and campaigns
-// again, also through an outage or a refusal.
+// again, also through an outage or a refusal. The client never resigns before fn has returned.
 func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
 	return c.LeadWith(ctx, path, data, fn)
 }
@@ -52,6 +52,7 @@ func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func
 		if err != nil {
 			return err
 		}
+		l.isLeading.Store(true)
 		if err = l.run(fn); codeOf(l.Err()) != ErrLockLost || c.ctx.Err() != nil {
 			return err
 		}
@@ -124,7 +125,7 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 			if leader, err := read(o.ctx, inBackground); err == nil {
 				o.apply(leader)
 			} else {
-				o.report(err, func() { o.leader = nil })
+				o.report(err)
 				sleep(o.ctx, recoveryInterval)
 				signal(t.fired)
 			}

@@ -70,6 +70,9 @@ const (
 	ErrDataTooLarge = Code(pb.ErrorCode_ERROR_CODE_DATATOOLARGE)
 	// ErrWrongCluster means that an endpoint belongs to another cluster.
 	ErrWrongCluster = Code(pb.ErrorCode_ERROR_CODE_WRONGCLUSTER)
+	// ErrLockExpired means that a write was not applied, because a lock that the client held when the write began is lost.
+	// The error also matches [ErrLockLost].
+	ErrLockExpired = Code(pb.ErrorCode_ERROR_CODE_LOCKEXPIRED)
 )
 
 // Errors that only the client reports.
@@ -108,6 +111,7 @@ var explanations = map[Code]string{
 	ErrDataTooLarge:            "the data exceeds a size limit of the server; see Client.ServerInfo",
 	ErrQuotaExceeded:           "the write would exceed a hard quota; delete data, or raise the quota",
 	ErrSessionExpired:          "the session has ended; open a new one",
+	ErrLockExpired:             "the write was not applied, because this client has lost a lock; stop the work, and call Unlock",
 }
 
 // Error returns the name of the code, such as NONODE.
@@ -153,7 +157,8 @@ func (e *Error) Error() string {
 
 // Is reports whether target is the error's code, or a more general one.
 func (e *Error) Is(target error) bool {
-	return target == e.Code || (target == ErrConnectionLoss && e.Code == ErrReadOvertaken)
+	return target == e.Code || (target == ErrConnectionLoss && e.Code == ErrReadOvertaken) ||
+		(target == ErrLockLost && e.Code == ErrLockExpired)
 }
 
 // Unwrap returns the underlying error.

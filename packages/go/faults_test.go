@@ -39,7 +39,7 @@ type scripted struct {
 	onRequest func(context.Context, *pb.Request) []*pb.Item
 	onWatch   func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
 
-	// levels are the feature levels that GetServerInfo reports in turn. The last one is repeated. Default: 7.
+	// levels are the feature levels that GetServerInfo reports in turn. The last one is repeated. Default: 8.
 	levels []int32
 
 	connections, deletes, infos, listings, logins, starts atomic.Int32
@@ -48,7 +48,7 @@ type scripted struct {
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
 
 func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb.GetServerInfoResponse, error) {
-	level := int32(7)
+	level := int32(8)
 	if len(s.levels) > 0 {
 		level = s.levels[min(int(s.infos.Add(1)), len(s.levels))-1]
 	}
@@ -197,15 +197,15 @@ func hang(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func TestClusterBelowFeatureLevel7IsRefused(t *testing.T) {
-	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{(&scripted{levels: []int32{6}}).start(t)}})
-	if expect(t, err, grove.ErrUnimplemented); !strings.Contains(err.Error(), "0.5.0 or later, and run `grove member raise`") {
+func TestClusterBelowFeatureLevel8IsRefused(t *testing.T) {
+	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{(&scripted{levels: []int32{7}}).start(t)}})
+	if expect(t, err, grove.ErrUnimplemented); !strings.Contains(err.Error(), "upgrade the replicas, and run `grove member raise`") {
 		t.Fatal(err)
 	}
 }
 
 func TestStartingReplicaIsNotMistakenForAnOldCluster(t *testing.T) {
-	client := (&scripted{levels: []int32{0, 7}}).connect(t, grove.Config{})
+	client := (&scripted{levels: []int32{0, 8}}).connect(t, grove.Config{})
 	expect(t, client.Delete(t.Context(), "/a"), nil)
 }
 
@@ -339,9 +339,9 @@ func TestTLSFailureIsNotRetried(t *testing.T) {
 	}
 }
 
-func TestStrictCloseReportsIncompletePipelinedWrites(t *testing.T) {
+func TestCloseReportsIncompletePipelinedWrites(t *testing.T) {
 	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item { return []*pb.Item{} })
-	client := server.connect(t, grove.Config{StrictClose: true, Logger: slog.New(slog.DiscardHandler)})
+	client := server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)})
 	ctx, cancel := context.WithCancel(t.Context())
 	client.Pipeline().Delete(ctx, "/sent")
 	eventually(t, func() bool { return server.deletes.Load() > 0 })
@@ -353,6 +353,28 @@ func TestStrictCloseReportsIncompletePipelinedWrites(t *testing.T) {
 	if expect(t, err, grove.ErrOutcomeUnknown); !strings.Contains(err.Error(), "1 with an unknown outcome, and 2 never") || time.Since(start) > 10*time.Second {
 		t.Fatalf("got %v after %v", err, time.Since(start))
 	}
+}
+
+func TestCloseWaitsThroughAnOutage(t *testing.T) {
+	var isUp atomic.Bool
+	client := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item {
+		if isUp.Load() {
+			return nil
+		}
+		return []*pb.Item{ended(grove.ErrConnectionLoss)}
+	}).connect(t, grove.Config{})
+	write := client.Pipeline().Delete(t.Context(), "/a")
+	time.AfterFunc(5*time.Second, func() { isUp.Store(true) })
+	expect(t, errors.Join(client.Close(), errorOf(write.Wait())), nil)
+}
+
+func TestSessionCloseReportsIncompletePipelinedWrites(t *testing.T) {
+	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item { return []*pb.Item{} })
+	client := server.connect(t, grove.Config{RetryTimeout: 3 * time.Second, Logger: slog.New(slog.DiscardHandler)})
+	session := must(client.NewSession(t.Context()))
+	client.Pipeline().Delete(t.Context(), "/a")
+	client.Pipeline().Create(t.Context(), "/b", nil, grove.Ephemeral(session))
+	expect(t, session.Close(), grove.ErrOutcomeUnknown)
 }
 
 func TestStateListenersFollowTheSessionOfTheRecipes(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
@@ -17,6 +18,9 @@ const watchDelay = 20 * time.Millisecond
 var errSuspended = errors.New("the session was not confirmed in time; the cluster was unreachable or the process was paused")
 
 // Lock is a held lock, semaphore permit or leadership. It lasts until it is released or lost. A lost lock is never restored.
+//
+// Every write that the client begins before the release, in any goroutine, takes effect before the lock passes on, or
+// fails with [ErrLockExpired]. A lost lock must therefore be released too.
 type Lock struct {
 	node *ownedNode
 	path string
@@ -24,6 +28,8 @@ type Lock struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	release sync.Once
+	// isLeading is true for the lock of Lead, whose node stays after a loss until the callback has returned.
+	isLeading atomic.Bool
 
 	// mu is taken with client.mu held, because requests check the holder's context. The reverse would deadlock.
 	mu         sync.Mutex
@@ -56,7 +62,10 @@ func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Cont
 }
 
 func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
+	c := l.node.client
+	c.startTask(l)
 	defer func() {
+		c.endTask(l)
 		switch failure := l.Unlock(); {
 		case failure == nil:
 		case err == nil || errors.Is(err, context.Canceled) && !errors.Is(err, ErrOutcomeUnknown):
@@ -87,6 +96,9 @@ func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err
 		l.ctx, l.cancel = context.WithCancelCause(parent)
 		l.mu.Lock()
 		defer l.mu.Unlock()
+		if !n.isInternal {
+			n.client.held.add(l)
+		}
 		l.startWatch, n.onLoss = time.AfterFunc(watchDelay, l.watch), l.lose
 	})
 	if l == nil {
@@ -132,8 +144,7 @@ func (l *Lock) watch() {
 // resource, and make the resource reject smaller tokens than it has seen.
 func (l *Lock) Token() int64 { return l.node.stat.Czxid }
 
-// Node returns the path of the lock node. A [Client.Multi] with [OpCheck] on this path applies only while the lock node
-// exists.
+// Node returns the path of the lock node.
 func (l *Lock) Node() string { return l.node.path }
 
 // Err returns nil if the lock is held now, [ErrLockLost] if it was lost, and [ErrClosed] if it was released. It checks the
@@ -158,6 +169,7 @@ func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 // A release needs no permission.
 func (l *Lock) Unlock() error {
 	l.release.Do(func() {
+		l.node.client.held.remove(l)
 		l.mu.Lock()
 		l.check()
 		wasHeld, validUntil := l.lost == nil, *l.node.client.recipes.validUntil.Load()
@@ -197,6 +209,7 @@ func (l *Lock) lose(reason error) {
 func (l *Lock) loseLocked(reason error) {
 	if l.lost == nil && !l.unlocked {
 		l.lost = newError(ErrLockLost, l.path, "").causedBy(reason)
+		l.node.client.held.markLost(l)
 		l.end(l.lost)
 	}
 }
@@ -205,7 +218,10 @@ func (l *Lock) loseLocked(reason error) {
 func (l *Lock) end(cause error) {
 	l.startWatch.Stop()
 	l.cancel(cause)
-	l.node.startRemoval()
+	// A closed client deletes the node with its session, after the callbacks have returned.
+	if l.unlocked || (!l.isLeading.Load() && l.node.client.ctx.Err() == nil) {
+		l.node.startRemoval()
+	}
 }
 
 // lockContext checks the lock whenever it is asked, because the session's timer runs late after a process pause.

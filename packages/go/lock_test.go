@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -238,4 +239,51 @@ func TestDoubleBarrierWaitsForAllMembersToArriveAndToLeave(t *testing.T) {
 	go join(gate.Wait)
 	eventually(t, func() bool { return finished.Load() == 1 })
 	expect(t, errors.Join(gate.Remove(ctx), <-results, <-results), nil)
+}
+
+func TestWritesFailUntilALostLockIsReleased(t *testing.T) {
+	ctx, client, root := setUp(t)
+	lock, registration := must(client.Lock(ctx, root+"/lock")), must(client.Register(ctx, root+"/service", nil))
+	expect(t, client.Delete(ctx, lock.Node()), nil)
+	<-lock.Context().Done()
+	// A newer lock does not make up for the lost one, and the recipes' own writes are unaffected.
+	must(client.Lock(ctx, root+"/lock"))
+	expect(t, registration.Update(ctx, []byte("new")), nil)
+	expect(t, errorOf(client.Set(ctx, root, nil)), grove.ErrLockExpired, grove.ErrLockLost)
+	expect(t, errorOf(client.Pipeline().Set(ctx, root, nil).Wait()), grove.ErrLockExpired)
+	expect(t, lock.Unlock(), grove.ErrLockLost)
+	if version := must(client.Set(ctx, root, nil)).Version; version != 1 {
+		t.Fatalf("%d writes were applied", version)
+	}
+}
+
+func TestCloseResignsOnlyAfterTheLeadersCallbackHasReturned(t *testing.T) {
+	ctx, other, root := setUp(t)
+	config := grove.Config{Endpoints: replica.Endpoints, SessionTimeout: 4 * time.Second, Logger: slog.New(slog.DiscardHandler)}
+	client := must(grove.Connect(ctx, config))
+	err := client.Lead(ctx, root, nil, func(held context.Context, _ *grove.Lock) error {
+		closed := inBackground(client.Close)
+		<-held.Done()
+		expect(t, <-closed, nil)
+		// Together with the wait in Close, this outlasts the session timeout.
+		expect(t, errorOf(other.Lock(ctx, root, grove.MaxWait(3*time.Second))), grove.ErrLockBusy)
+		return nil
+	})
+	expect(t, err, grove.ErrClosed)
+	expect(t, errorOf(other.Lock(ctx, root, grove.MaxWait(0))), nil)
+}
+
+func TestLostLeadershipPassesOnOnlyAfterTheCallbackHasReturned(t *testing.T) {
+	ctx, client, root := setUp(t)
+	terms := 0
+	expect(t, client.Lead(ctx, root, nil, func(held context.Context, lock *grove.Lock) error {
+		if terms++; terms == 1 {
+			must(client.SetACL(ctx, root, anyone(grove.PermAdmin)))
+			<-held.Done()
+			other := replica.Connect(t)
+			must(other.SetACL(ctx, root, anyone(grove.PermAll)))
+			expect(t, errorOf(other.Lock(ctx, root, grove.MaxWait(time.Second))), grove.ErrLockBusy)
+		}
+		return nil
+	}), nil)
 }

@@ -129,6 +129,9 @@ type options struct {
 	isBackground bool
 	// isRecipe selects the recipes' session.
 	isRecipe bool
+	// isInternal marks a write or a lock of a recipe. Such a write does not depend on the application's locks, and the
+	// application's writes do not depend on such a lock.
+	isInternal bool
 	// sessionID makes a request fail if that session has ended.
 	sessionID int64
 
@@ -161,6 +164,8 @@ var (
 	recipeOptions            = collect([]ReadOption{inRecipe})
 	// firstRecipeOptions is for a recipe's first request, which has a time limit like any other.
 	firstRecipeOptions = &options{isRecipe: true}
+	// asInternal is the option for a recipe's writes in the main session.
+	asInternal = setter(func(o *options) { o.isInternal = true })
 )
 
 // readOnlyOptions is like collect, for a caller that does not modify the result. Most calls have no options, and allocate none.

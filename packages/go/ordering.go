@@ -17,21 +17,30 @@ func (c *Client) settle(ctx context.Context, kind callKind, matches func(*sessio
 	}
 	ctx, cancel := c.callContext(ctx, kind)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { c.locked(c.progress.Broadcast) })()
-	c.locked(func() {
-		for ; ; c.progress.Wait() {
-			if isPending = c.queue.Has(tickets, matches); !isPending || ctx.Err() != nil {
-				return
-			}
-			if c.main.core.IsDormant() {
-				c.main.core.Resume()
-			}
+	isSettled := c.await(ctx, func() bool {
+		isPending := c.queue.Has(tickets, matches)
+		if isPending && ctx.Err() == nil && c.main.core.IsDormant() {
+			c.main.core.Resume()
 		}
+		return !isPending
 	})
-	if isPending {
+	if !isSettled {
 		return contextError(ctx, "")
 	}
 	return nil
+}
+
+// await calls isDone with c.mu held, now and after each signal of c.progress. It returns false if ctx ends first.
+func (c *Client) await(ctx context.Context, isDone func() bool) bool {
+	defer context.AfterFunc(ctx, func() { c.locked(c.progress.Broadcast) })()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for ; !isDone(); c.progress.Wait() {
+		if ctx.Err() != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // awaitPipeline waits for the pipelined requests that have been submitted so far. It returns false if the cluster stops

@@ -23,6 +23,8 @@ type ownedNode struct {
 	stat   Stat
 	// isHidden is true if the access policy has hidden the Stat.
 	isHidden bool
+	// isInternal is true for the node of a lock that the application does not see.
+	isInternal bool
 	// ctx ends with the session, or when the removal starts.
 	ctx    context.Context
 	cancel context.CancelFunc

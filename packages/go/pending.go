@@ -46,7 +46,7 @@ func (p *Pending[T]) Wait() (result T, err error) {
 		p.client.locked(func() {
 			if p.isDropped && !p.client.isClosing {
 				p.isDropped = false
-				p.client.dropped.add(p.sent, -1)
+				p.countDropped(-1)
 			}
 		})
 		return result, failure
@@ -109,6 +109,8 @@ type exchange struct {
 	first session.Request
 	// isDropped is true while the write counts in client.dropped. It requires client.mu.
 	isDropped bool
+	// condition applies to every attempt of a write.
+	condition lockCondition
 
 	done   chan struct{}
 	answer *pb.Answer
@@ -149,6 +151,10 @@ func (e *exchange) prepare() *Error {
 		MinZxid: o.minZxid, SessionID: o.sessionID, Context: e.ctx, Done: e.finish,
 		IsPipelined: e.isPipelined,
 	}
+	if e.isWrite && !o.isRecipe && !o.isInternal {
+		c.locked(func() { e.condition = c.held.condition(c.recipes.core.ID) })
+		e.first.LockSessionID = e.condition.sessionID
+	}
 	if e.onLateAnswer != nil {
 		e.first.Late = func(answer *pb.Answer) {
 			c.root.incoming(answer)
@@ -184,6 +190,10 @@ func (e *exchange) submit() {
 		e.sent.Finish(nil, newError(ErrClosed, "", clientClosed))
 		return
 	}
+	if !c.held.admits(e.condition) && c.ctx.Err() == nil {
+		e.sent.Finish(&pb.Answer{Code: pb.ErrorCode(ErrLockExpired)}, nil)
+		return
+	}
 	if token != "" {
 		e.sent.Session.SetToken(token)
 		// A holder may make no further request in the recipes' session.
@@ -207,7 +217,14 @@ func (e *exchange) finish(answer *pb.Answer, err error) {
 // noteDropped records a failure without an answer. It requires client.mu.
 func (e *exchange) noteDropped() {
 	if e.isDropped = e.isPipelined && e.isWrite; e.isDropped {
-		e.client.dropped.add(e.sent, 1)
+		e.countDropped(1)
+	}
+}
+
+func (e *exchange) countDropped(count int) {
+	e.client.dropped.add(e.sent, count)
+	if own := e.options.session; own != nil && own.stream.client == e.client {
+		own.dropped.add(e.sent, count)
 	}
 }
 
@@ -255,6 +272,10 @@ func (e *exchange) refusal(answer *pb.Answer) *Error {
 		Code: code, Path: e.path, Message: cmp.Or(answer.Message, explanations[code]), Zxid: answer.Zxid,
 		RetryAfter: fromMillis(answer.RetryAfterMs),
 		Part:       slices.IndexFunc(answer.GetMulti().GetResults(), func(part *pb.MultiPartResult) bool { return part.Code != 0 }),
+	}
+	if code == ErrLockExpired {
+		// The replica's message names a field of the protocol.
+		failure.Message = explanations[code]
 	}
 	if code == ErrNoNode && e.client.root != "" {
 		failure.Message += " (paths are relative to the chroot " + string(e.client.root) + ", which must exist)"

@@ -85,7 +85,8 @@ func (q *Queue) Take(ctx context.Context, fn func(context.Context, Item) error, 
 			}
 		}()
 		err := fn(held, Item{Data: claim.data, Attempt: claim.record.Count, Token: claim.Token()})
-		if err == nil && claim.Err() == nil {
+		// The completion looks like a loss, which must not fail the writes of other goroutines.
+		if q.client.held.remove(claim.Lock); err == nil && claim.Err() == nil {
 			err = claim.complete()
 			isCompleted = err == nil
 		}
@@ -141,5 +142,5 @@ func (c *claim) backOff(o *options) {
 	data, _ := json.Marshal(record)
 	ctx, cancel := context.WithTimeout(context.Background(), cleanupTimeout)
 	defer cancel()
-	c.node.client.Set(ctx, c.recordPath, data, IfVersion(record.stat.Version))
+	c.node.client.Set(ctx, c.recordPath, data, IfVersion(record.stat.Version), asInternal)
 }

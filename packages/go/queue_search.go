@@ -25,7 +25,7 @@ const (
 func (q *Queue) next(ctx context.Context) (*claim, error) {
 	c := q.client
 	for r := c.newRecovery(q.path); ; {
-		turn, err := c.lock(ctx, context.WithoutCancel(ctx), q.line, &options{}, r)
+		turn, err := c.lock(ctx, context.WithoutCancel(ctx), q.line, &options{isInternal: true}, r)
 		if err != nil {
 			return nil, err
 		}
@@ -123,7 +123,7 @@ func (s *queueSearch) move(e *entry, read *Pending[Node], now time.Time) error {
 	if codeOf(err) == ErrNoAuth {
 		s.delayedItems.listedZxid, err = 0, nil
 	} else if err == nil && node.Stat.Created.UnixMilli()+e.delayMs <= now.UnixMilli() {
-		_, err = s.client.Multi(s.ctx, OpDelete(node.Path), OpCreate(s.entries+"/entry-"+e.priority+"-", node.Data, Sequential(), Parents()))
+		_, err = s.client.Multi(s.ctx, OpDelete(node.Path, asInternal), OpCreate(s.entries+"/entry-"+e.priority+"-", node.Data, Sequential(), Parents()))
 	}
 	if err = ignoring(err, ErrNoNode); err == nil {
 		s.delayedItems.forget(e.name)
@@ -174,7 +174,7 @@ func (s *queueSearch) available(records map[string]*attemptRecord) (available []
 			candidates = append(candidates, e)
 		default:
 			// kazoo leaves the record of an entry that it has consumed.
-			s.client.Multi(s.ctx, OpCheckAbsent(s.entries+"/"+name), OpDelete(s.attempts+"/"+name))
+			s.client.Multi(s.ctx, OpCheckAbsent(s.entries+"/"+name), OpDelete(s.attempts+"/"+name, asInternal))
 		}
 	}
 	slices.SortFunc(candidates, byPriority)

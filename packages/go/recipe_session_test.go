@@ -62,3 +62,31 @@ func TestReleaseWaitsForAnAbandonedWriteThatDoesNotCostTheLock(t *testing.T) {
 	isAnswered.Store(true)
 	eventually(t, func() bool { return server.deletes.Load() > 0 })
 }
+
+func TestEveryAttemptOfAHoldersWriteNamesTheSessionOfTheLock(t *testing.T) {
+	sessions, replies := make(chan int64, 10), make(chan func(*pb.Request) *pb.Item, 10)
+	client := grantingLocks(func(request *pb.Request) []*pb.Item {
+		if request.GetSetData() == nil {
+			return nil
+		}
+		sessions <- request.LockSessionId
+		return []*pb.Item{(<-replies)(request)}
+	}).connect(t, grove.Config{})
+	replies <- func(*pb.Request) *pb.Item { return ended(grove.ErrConnectionLoss) }
+	for _, code := range []grove.Code{grove.ErrThrottled, grove.ErrLockExpired, 0, 0, 0} {
+		replies <- func(request *pb.Request) *pb.Item { return answered(request, code) }
+	}
+	ctx := within(t, time.Minute)
+	lock := must(client.Lock(ctx, "/lock"))
+	expect(t, errorOf(client.Set(ctx, "/a", nil)), grove.ErrLockExpired)
+	must(client.Pipeline().Set(ctx, "/a", nil).Wait())
+	expect(t, lock.Unlock(), nil)
+	must(client.Set(ctx, "/a", nil))
+	must(client.Register(ctx, "/service", nil))
+	must(client.Set(ctx, "/a", nil))
+	for attempt, want := range []int64{1, 1, 1, 1, 0, 0} {
+		if got := <-sessions; got != want {
+			t.Fatalf("attempt %d names the session %d", attempt, got)
+		}
+	}
+}

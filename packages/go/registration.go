@@ -75,7 +75,7 @@ func (r *Registration) keep(data []byte) {
 		var retry <-chan time.Time
 		var sessionEnded <-chan struct{}
 		if err := r.reconcile(r.ctx, data); err != nil {
-			r.report(err, func() {})
+			r.report(err)
 			retry = time.After(recoveryInterval)
 		} else {
 			sessionEnded = r.node.ctx.Done()
@@ -103,7 +103,7 @@ func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 	for {
 		node, err := r.node.read(ctx)
 		if err == nil && !bytes.Equal(node.Data, data) {
-			_, err = r.client.Set(ctx, r.node.path, data)
+			_, err = r.client.Set(ctx, r.node.path, data, asInternal)
 		}
 		if codeOf(err) != ErrNoNode && r.node.ctx.Err() == nil {
 			if err == nil {

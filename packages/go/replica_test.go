@@ -203,20 +203,44 @@ func TestCacheOmitsTheDescendantsOfAnUnreadableNode(t *testing.T) {
 	}
 }
 
-func TestCacheFollowsAccessChanges(t *testing.T) {
+func TestCacheKeepsWhatBecomesUnreadable(t *testing.T) {
 	ctx, client, root := setUp(t)
-	path := must(client.Create(ctx, root+"/a", nil)).Path
-	cache := must(client.Cache(ctx, root))
-	grant := func(path string, permissions grove.Permissions) {
-		must(client.SetACL(ctx, path, []grove.ACL{{Scheme: "world", ID: "anyone", Permissions: permissions}}))
+	part, leaf := root+"/a", must(client.Create(ctx, root+"/a/b", nil, grove.Parents())).Path
+	deletions := make(chan string, 10)
+	cache := must(client.Cache(ctx, root, grove.OnChange(func(change grove.Change) {
+		if change.Deleted {
+			deletions <- change.Path
+		}
+	})))
+	for _, path := range []string{root, part} {
+		must(client.SetACL(ctx, path, anyone(grove.PermAll&^grove.PermRead)))
+		eventually(t, func() bool { return errors.Is(cache.Err(), grove.ErrNoAuth) })
+		if must(client.Set(ctx, path, []byte("new"))); len(cache.Nodes()) != 3 {
+			t.Fatalf("got %v", cache.Nodes())
+		}
+		must(client.SetACL(ctx, path, anyone(grove.PermAll)))
+		eventually(t, func() bool { node, _ := cache.Get(path); return cache.Err() == nil && string(node.Data) == "new" })
 	}
-	grant(path, grove.PermAdmin)
-	eventually(t, func() bool { return len(cache.Children(root)) == 0 })
-	grant(root, grove.PermAdmin)
-	eventually(t, func() bool { return errors.Is(cache.Err(), grove.ErrNoAuth) && len(cache.Nodes()) == 0 })
-	grant(path, grove.PermAll)
-	grant(root, grove.PermAll)
-	eventually(t, func() bool { return cache.Err() == nil && len(cache.Nodes()) == 2 })
+	must(client.SetACL(ctx, leaf, anyone(grove.PermAdmin)))
+	eventually(t, func() bool { return cache.Err() != nil })
+	if len(deletions) > 0 {
+		t.Fatalf("%s was reported as deleted", <-deletions)
+	}
+	expect(t, client.Delete(ctx, leaf), nil)
+	eventually(t, func() bool { return cache.Err() == nil && len(cache.Nodes()) == 2 && len(deletions) == 1 })
+}
+
+func TestDiscoveryAndObserverKeepTheirStateWhileAccessIsDenied(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.Register(ctx, root, nil))
+	discovery, observer := must(client.Discover(ctx, root)), must(client.ObserveLeader(ctx, root))
+	for _, isDenied := range []bool{true, false} {
+		must(client.SetACL(ctx, root, anyone(map[bool]grove.Permissions{true: grove.PermAdmin, false: grove.PermAll}[isDenied])))
+		eventually(t, func() bool { return (discovery.Err() != nil) == isDenied && (observer.Err() != nil) == isDenied })
+		if len(discovery.Instances()) != 1 || observer.Leader() == nil {
+			t.Fatalf("got %v and %v", discovery.Instances(), observer.Leader())
+		}
+	}
 }
 
 func TestWithLockReportsALossThatTheCallbackMissed(t *testing.T) {

@@ -13,6 +13,8 @@ import (
 type Session struct {
 	stream *sessionStream
 	id     int64
+	// dropped is the part of client.dropped that used this session. It requires client.mu.
+	dropped droppedWrites
 }
 
 // NewSession opens a session with [Config.SessionTimeout].
@@ -60,11 +62,12 @@ func (s *Session) Ephemerals(ctx context.Context, prefix string) ([]string, erro
 	return answer.GetGetEphemerals().GetPaths(), err
 }
 
-// Close waits for the session's pipelined writes like [Client.Close], which reports those that fail. It then ends the
-// session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire. It always returns nil.
-func (s *Session) Close() error {
+// Close waits for the session's pipelined writes, and reports the incomplete ones, like [Client.Close]. It then ends the
+// session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire.
+func (s *Session) Close() (err error) {
 	s.stream.client.flush(s.stream.ctx, s.stream.core)
 	s.stream.cancel(newError(ErrClosed, "", "the session was closed"))
 	<-s.stream.released
-	return nil
+	s.stream.client.locked(func() { err = s.dropped.err("session") })
+	return err
 }

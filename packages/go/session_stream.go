@@ -58,8 +58,6 @@ type sessionStream struct {
 	// setback is StateExpired or StateAuthFailed until the next login, and otherwise empty.
 	state, setback State
 	stateChanged   chan struct{}
-	// lastReady is when the session was last known to be connected to a replica with a leader.
-	lastReady time.Time
 }
 
 // openSession starts a session in the background. The caller must have called c.own.
@@ -364,7 +362,9 @@ func (s *sessionStream) release() {
 	c, cause := s.client, context.Cause(s.ctx)
 	request := &pb.CloseSessionRequest{}
 	var hasWrites, hasNodes bool
+	var timeout time.Duration
 	c.locked(func() {
+		timeout = s.core.Timeout()
 		hasNodes = !s.isRenewable || len(s.nodes) > 0
 		// Holders must stop before the cluster passes their locks on.
 		s.disown(cause)
@@ -378,6 +378,9 @@ func (s *sessionStream) release() {
 	}
 	var err error
 	if request.SessionId != 0 && codeOf(cause) != ErrSessionExpired {
+		if s == c.recipes {
+			c.renewForTasks(&pb.KeepAliveRequest{SessionId: request.SessionId, SessionSecret: request.SessionSecret}, timeout)
+		}
 		err = s.close(cleanup, request)
 	}
 	if err == nil || !hasWrites {
@@ -402,7 +405,11 @@ func (s *sessionStream) release() {
 func (s *sessionStream) close(kind callKind, request *pb.CloseSessionRequest) error {
 	c := s.client
 	if s == c.recipes {
-		// Closing the session releases its locks, which must follow the holders' writes.
+		// Closing the session releases its locks, which must follow the leaders' tasks and the holders' writes.
+		isLeader := func(l *Lock) bool { return l.isLeading.Load() && l.node.stat.OwnerSessionID == request.SessionId }
+		if !c.awaitTasks(cleanupTimeout, isLeader) {
+			return newError(ErrOperationTimeout, "", "the callback of a leader is still running")
+		}
 		if err := c.settle(c.ctx, kind, (*session.Request).MayHaveApplied); err != nil {
 			return err
 		}

@@ -97,7 +97,7 @@ func (s *sessionStream) refresh(now time.Time) {
 		s.validUntil.Store(new(until))
 	}
 	if s.core.IsReady() {
-		s.setback, s.lastReady = "", now
+		s.setback = ""
 	}
 	state := StateConnecting
 	switch isValid := s.core.IsValid(now); {

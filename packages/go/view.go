@@ -30,9 +30,9 @@ func newView(c *Client, path string) *view {
 	return v
 }
 
-// Err returns nil in normal operation, including failovers and outages, during which the last known state is kept. It
-// returns an error while access is denied or the credentials are rejected. [ErrClosed] is final, and so is
-// [ErrAuthFailed] unless the credentials come from a file or a function; the last known state is then kept too.
+// Err returns nil in normal operation, including failovers and outages. It returns an error while access is denied or the
+// credentials are rejected. [ErrClosed] is final, and so is [ErrAuthFailed] unless the credentials come from a file or a
+// function. The last known state is kept in all these cases.
 func (v *view) Err() error {
 	if v.ctx.Err() != nil {
 		return context.Cause(v.ctx)
@@ -90,18 +90,15 @@ func (v *view) update(change func() bool) {
 	}
 }
 
-// report publishes and logs an error. It calls discard to drop the state, unless only the credentials were rejected.
-// A rejection of fixed credentials is final, because only the application can supply others.
-func (v *view) report(err error, discard func()) {
+// report publishes and logs an error. A rejection of fixed credentials is final, because only the application can supply
+// others.
+func (v *view) report(err error) {
 	if v.ctx.Err() != nil {
 		return
 	}
 	v.mu.Lock()
 	isNew := codeOf(v.problem) != codeOf(err)
 	v.problem = err
-	if codeOf(err) != ErrAuthFailed {
-		discard()
-	}
 	if isNew {
 		v.notify()
 	}

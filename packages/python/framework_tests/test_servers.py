@@ -82,7 +82,6 @@ def _znodes(client: Client) -> None:
     [
         pytest.param("-k sync", {"CONNECT_AT_IMPORT": "1"}, id="sync"),
         pytest.param("-k sync --preload", {}, id="sync, preload"),
-        pytest.param("-k sync --preload", {"CONNECT_AT_IMPORT": "1"}, id="sync, preload, connected master"),
         pytest.param("-k gevent", {"CONNECT_AT_IMPORT": "1"}, id="gevent"),
         pytest.param("-k gevent --preload", {}, id="gevent, preload"),
         pytest.param("-k gevent --preload -c python:patching_config", {}, id="gevent, preload, patched master"),
@@ -107,8 +106,8 @@ def test_gunicorn_restarts_and_shuts_down(options: str, environment: dict[str, s
     assert held_worker_locks(client) == []
 
 
-@pytest.mark.parametrize("worker", ["gevent", "gevent -c python:patching_config"])
-def test_gevent_workers_refuse_to_connect_after_their_master(worker: str) -> None:
+@pytest.mark.parametrize("worker", ["sync", "gevent", "gevent -c python:patching_config"])
+def test_workers_refuse_to_connect_after_their_master(worker: str) -> None:
     with gunicorn(f"-k {worker} --preload", CONNECT_AT_IMPORT="1") as server:
         assert "connect only after forking" in server.get()
 

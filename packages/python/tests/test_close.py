@@ -39,8 +39,8 @@ def test_closing_a_session_waits_for_its_pipelined_writes(client: Client) -> Non
     assert client.get("/n").stat.version == 500
 
 
-def test_a_strict_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
-    remote = connect(proxy.endpoint, timeout=1, strict_close=True)
+def test_a_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
+    remote = connect(proxy.endpoint, timeout=1)
     proxy.down = True
     writes = [remote.pipeline.set("/", "") for _ in range(2100)]
     with pytest.raises(OutcomeUnknownError, match="2000 have an unknown outcome, and 100 were never sent"):
@@ -50,9 +50,44 @@ def test_a_strict_close_counts_the_writes_that_it_could_not_complete(proxy: Prox
         writes[0].result()
 
 
-def close_by_exception(client: Client) -> None:
-    with pytest.raises(KeyError), client:
-        raise KeyError
+def test_a_close_reports_earlier_failures_unless_they_were_received(proxy: Proxy) -> None:
+    remote = connect(proxy.endpoint)
+    proxy.down = True
+    remote.pipeline.set("/", "", timeout=0.1)
+    with pytest.raises(OutcomeUnknownError):
+        remote.pipeline.set("/", "", timeout=0.2).result()
+    with pytest.raises(OutcomeUnknownError):
+        remote.set("/", "", timeout=0.1)
+    proxy.down = False
+    with pytest.raises(OutcomeUnknownError, match="1 pipelined writes"):
+        remote.close()
+
+
+def test_a_close_counts_the_writes_of_tasks_unless_they_were_cancelled(proxy: Proxy) -> None:
+    async def main() -> None:
+        async with aio.connect(proxy.endpoint, timeout=3) as remote:
+            proxy.down = True
+            tasks = [asyncio.create_task(remote.set("/", "")) for _ in range(3)]
+            await asyncio.sleep(0)
+            tasks[0].cancel()
+            await asyncio.sleep(0)
+
+    with pytest.raises(OutcomeUnknownError, match="2 pipelined writes"):
+        asyncio.run(main())
+
+
+def test_closing_a_session_reports_its_incomplete_writes(proxy: Proxy) -> None:
+    with connect(proxy.endpoint, timeout=3) as remote:
+        session = remote.session()
+        proxy.down = True
+        remote.pipeline.create("/e", ephemeral=session)
+        with pytest.raises(OutcomeUnknownError, match="1 pipelined writes"):
+            session.close()
+
+
+def close_by_exit(client: Client) -> None:
+    with pytest.raises(OutcomeUnknownError), client:
+        raise SystemExit
 
 
 def close_in_finally(client: Client) -> None:
@@ -65,21 +100,26 @@ def close_in_finally(client: Client) -> None:
 
 def close_by_signal(client: Client) -> None:
     previous = signal.signal(signal.SIGTERM, lambda *_: client.close())
-    signal.raise_signal(signal.SIGTERM)
+    with pytest.raises(OutcomeUnknownError):
+        signal.raise_signal(signal.SIGTERM)
     signal.signal(signal.SIGTERM, previous)
 
 
 def close_by_finalizer(client: Client) -> None:
-    weakref.finalize(lambda: None, client.close)
+    def close() -> None:
+        with pytest.raises(OutcomeUnknownError):
+            client.close()
+
+    weakref.finalize(lambda: None, close)
 
 
-@pytest.mark.parametrize("close", [close_by_exception, close_in_finally, close_by_signal, close_by_finalizer])
-def test_an_interrupting_close_is_prompt_and_logs(
+@pytest.mark.parametrize("close", [close_by_exit, close_in_finally, close_by_signal, close_by_finalizer])
+def test_an_interrupting_close_is_prompt_and_reports(
     close: Callable[[Client], None], proxy: Proxy, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("grovekeeper._core.drain._BRIEF_WAIT", 0.1)
     monkeypatch.setattr("grovekeeper._core.connection._CLOSE_TIMEOUT", 0.1)
-    remote, started = connect(proxy.endpoint, strict_close=True), time.monotonic()
+    remote, started = connect(proxy.endpoint), time.monotonic()
     proxy.down = True
     remote.pipeline.set("/", "")
     close(remote)

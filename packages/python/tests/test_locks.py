@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -101,6 +102,7 @@ def test_a_holder_that_may_no_longer_read_the_path_loses_the_lock(client: Client
         assert not lock.wait_lost(0.5)
     client.set_acl("/l", [Acl("world", "anyone", Permission.ADMIN)])
     assert lock.wait_lost(10)
+    lock.close()
     client.set_acl("/l", [Acl("world", "anyone", Permission.ALL)])
 
 
@@ -193,3 +195,94 @@ def test_the_timeout_does_not_count_the_wait_for_earlier_pipelined_writes() -> N
             client.pipeline.put("/busy", "")
         with client.lock("/free", timeout=0) as lock:
             assert lock.held
+
+
+def test_writes_fail_until_a_lost_lock_is_released(client: Client) -> None:
+    client.create("/n")
+    lock, registration = client.lock("/l"), client.register("/s")
+    client.delete(lock.znode)
+    assert lock.wait_lost(10)
+    # A newer lock does not make up for the lost one, and the recipes' own writes are unaffected.
+    client.lock("/l")
+    registration.update("new")
+    for write in (lambda: client.set("/n", ""), client.pipeline.set("/n", "").result, client.barrier("/b").create):
+        with pytest.raises(grovekeeper.LockExpiredError, match="release that lock"):
+            write()
+    lock.close()
+    assert client.set("/n", "").stat.version == 1
+
+
+@pytest.mark.parametrize("is_released", [False, True])
+def test_a_stalled_write_does_not_outlast_its_lock(client: Client, proxy: Proxy, is_released: bool) -> None:
+    with connect(proxy.endpoint, session_timeout=3) as remote:
+        claim = remote.queue("/q")
+        claim.put("")
+        held = claim.take()
+        remote.register("/s")
+        if is_released:
+            held.release()
+        proxy.down = True
+        write = remote.pipeline.put("/n", "stalled")
+        eventually(lambda: not client.exists("/s") or not client.children("/s"))
+        client.put("/n", "next")
+        proxy.down = False
+        with contextlib.nullcontext() if is_released else pytest.raises(grovekeeper.LockExpiredError):
+            write.result()
+    assert client.get("/n", linearizable=True).text == ("stalled" if is_released else "next")
+
+
+def test_a_close_resigns_only_after_the_leaders_function_has_ended(client: Client, grove_replica: Replica) -> None:
+    remote = connect(grove_replica.endpoints, session_timeout=3)
+
+    def work(leadership: grovekeeper.Lock) -> None:
+        remote.close()
+        assert not leadership.held
+        with pytest.raises(grovekeeper.WaitTimeoutError):
+            client.campaign("/e", timeout=4)
+        ended.append(True)
+
+    ended: list[bool] = []
+    with pytest.raises(grovekeeper.ClosedError):
+        remote.lead("/e", work)
+    assert (ended, client.leader("/e")) == ([True], None)
+
+
+def test_a_close_resigns_only_after_the_cancelled_task_has_ended(client: Client, grove_replica: Replica) -> None:
+    leaders: list[grovekeeper.Holder | None] = []
+
+    async def main() -> None:
+        async def work(_: aio.Lock) -> None:
+            try:
+                is_leading.set()
+                await asyncio.Event().wait()
+            finally:
+                await asyncio.sleep(2)
+                leaders.append(client.leader("/e"))
+
+        is_leading = asyncio.Event()
+        async with aio.connect(grove_replica.endpoints) as remote:
+            leading = asyncio.create_task(remote.lead("/e", work, "old"))
+            await is_leading.wait()
+        with pytest.raises(grovekeeper.ClosedError):
+            await leading
+
+    asyncio.run(main())
+    assert ([each and each.text for each in leaders], client.leader("/e")) == (["old"], None)
+
+
+def test_a_lost_leadership_passes_on_only_after_the_function(client: Client, grove_replica: Replica) -> None:
+    terms: list[int] = []
+
+    def work(leadership: grovekeeper.Lock) -> None:
+        terms.append(leadership.token)
+        if len(terms) == 1:
+            client.set_acl("/e", [Acl("world", "anyone", Permission.ADMIN)])
+            assert leadership.wait_lost(10)
+            client.set_acl("/e", [Acl("world", "anyone", Permission.ALL)])
+            with pytest.raises(grovekeeper.WaitTimeoutError):
+                client.campaign("/e", timeout=2.5)
+            remote.put("/late", "")
+
+    with connect(grove_replica.endpoints, session_timeout=3) as remote:
+        remote.lead("/e", work)
+    assert (len(terms), client.exists("/late")) == (2, None)

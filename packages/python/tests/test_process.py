@@ -5,7 +5,6 @@ import socket
 import subprocess
 import sys
 import textwrap
-from importlib.metadata import version
 from pathlib import Path
 
 import pytest
@@ -192,7 +191,7 @@ def test_closing_during_the_exit_is_silent(name: str, client: Client, grove_repl
     run_silently(EXPIRING_PROGRAMS[name], grove_replica)
 
 
-def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replica: Replica) -> None:
+def test_a_child_can_connect_unless_its_parent_has_an_open_client(client: Client, grove_replica: Replica) -> None:
     program = """
         def in_child(action):
             if os.fork() == 0:
@@ -214,9 +213,8 @@ def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replic
     done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
     assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr
     created, beside_parent, inherited, after_close = done.stdout.splitlines()
-    minor, refusal = int(version("grpcio").split(".")[1]), "parent had an open Grove client"
     assert created == after_close == "/child"
-    assert ("/child" if minor >= 86 else refusal) in beside_parent
+    assert "parent had an open Grove client" in beside_parent
     assert "created before fork()" in inherited
 
 

@@ -70,9 +70,9 @@ def test_a_cache_follows_lost_and_restored_access(client: Client, monkeypatch: p
     client.create("/c/a", "1", parents=True)
     with client.cache("/c") as cache:
         client.set_acl("/c/a", hidden)
-        cache.wait_for(lambda nodes: "/c/a" not in nodes, 10)
+        assert "/c/a" in cache.wait_for(lambda _: cache.error, 10)
         client.set_acl("/c/a", public)
-        cache.wait_for(lambda nodes: "/c/a" in nodes, 10)
+        cache.wait_for(lambda _: cache.error is None, 10)
         client.set_acl("/c", hidden)
         with pytest.raises(grovekeeper.NoAuthError):
             cache.wait_for(lambda _: False, 10)

@@ -228,3 +228,26 @@ def test_a_refusal_fails_only_a_call_that_has_not_begun_to_wait(
         assert watch.next(10).type == "created"
         operator.client.double_barrier("/t/d", 2, timeout=10).close()
         member.result(10).close()
+
+
+def test_views_keep_what_becomes_unreadable(client: Client) -> None:
+    def allow(path: str, permissions: Permission) -> None:
+        client.set_acl(path, [Acl("world", "anyone", permissions)])
+
+    client.create("/c/a/b", parents=True)
+    cache, discovery = client.cache("/c"), client.discover("/c")
+    changes = cache.changes()
+    for path in ("/c", "/c/a"):
+        allow(path, Permission.ALL & ~Permission.READ)
+        eventually(lambda: isinstance(cache.error, NoAuthError) and isinstance(discovery.error, NoAuthError))
+        client.set(path, "new")
+        if path == "/c/a":
+            assert (len(cache.snapshot()), len(discovery.instances), cache.live) == (3, 1, False)
+        allow(path, Permission.ALL)
+        eventually(lambda: cache.error is None and discovery.error is None)
+        change = next(changes)
+        assert (change.path, change.node and change.node.text) == (path, "new")
+    allow("/c/a/b", Permission.ADMIN)
+    eventually(lambda: cache.error)
+    client.delete("/c/a/b")
+    assert (next(changes).node, cache.error) == (None, None)

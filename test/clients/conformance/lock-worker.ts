@@ -73,10 +73,10 @@ export class LockWorker {
   private async work(lock: Lock): Promise<void> {
     await pause(WORK_MS);
     const { held, token } = await lock.ask('held');
-    if (held && this.workload.resource.write(token)) await ignoring('NONODE', this.increment(lock));
+    if (held && this.workload.resource.write(token)) await ignoring(['NONODE', 'LOCKEXPIRED'], this.increment(lock));
     this.workload.holders.delete(lock);
     // A long failover may cost a holder its lock. The other checks still apply in that case.
-    await ignoring('LOCKLOST', lock.ask('release'));
+    await ignoring(['LOCKLOST'], lock.ask('release'));
   }
 
   /** Alternates between the client's compare-and-set helper and a plain read and write that only the lock protects. */
@@ -101,10 +101,10 @@ export function writeIfHeld(client: Client, lock: Lock, value: number): Promise<
   });
 }
 
-async function ignoring(name: string, request: Promise<unknown>): Promise<void> {
+async function ignoring(names: readonly string[], request: Promise<unknown>): Promise<void> {
   try {
     await request;
   } catch (error) {
-    if (!(error instanceof ClientError) || error.report.name !== name) throw error;
+    if (!(error instanceof ClientError) || !names.includes(error.report.name)) throw error;
   }
 }

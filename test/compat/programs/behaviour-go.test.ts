@@ -20,7 +20,7 @@ const missing = go.missing();
         withReplica(async (cluster) => {
           const lines = (await go.run(root(), recordedFile(LATEST_COMMIT, 'go/behaviour.go'), cluster.endpoint(1))).trimEnd().split('\n');
           expect(lines.filter((line) => !line.startsWith('ok '))).toEqual([]);
-          expect(lines).toHaveLength(8);
+          expect(lines).toHaveLength(5);
         }),
       300_000,
     );

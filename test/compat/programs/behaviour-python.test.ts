@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../cluster/repository';
 import { shareCluster } from '../../cluster/with-cluster';
 import { LATEST_COMMIT, recordedFile, ReleasedFile, releasedProgram } from '../release';
 
-const CASES = 10;
+const CASES = 8;
 
 // An application may have pinned the oldest versions that the release accepted.
 const found = pythonWith(join(repositoryRoot, 'packages', 'python', 'requirements-minimum.txt'));

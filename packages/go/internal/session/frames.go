@@ -135,6 +135,9 @@ func (s *Session) appendRequest(frame []byte, r *Request) []byte {
 			r.sequence = s.sequence
 		}
 		header = appendNumber(header, 2, r.sequence)
+		if r.LockSessionID != 0 {
+			header = appendNumber(header, 5, r.LockSessionID)
+		}
 	default:
 		if s.isLinearizable(r) {
 			r.syncs = s.queue.syncsRequested

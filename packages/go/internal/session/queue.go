@@ -36,6 +36,8 @@ type Request struct {
 	MinZxid     int64
 	// SessionID is optional. If that session has ended, the request fails instead of moving to the next one.
 	SessionID int64
+	// LockSessionID is optional. The cluster refuses a write if that session has ended.
+	LockSessionID int64
 	// Context is optional. The request is not sent or resent after it has ended.
 	Context context.Context
 	// Deadline is optional.

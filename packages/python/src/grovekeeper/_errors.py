@@ -170,6 +170,12 @@ class LockLostError(GroveError):
     code = "LOCKLOST"
 
 
+class LockExpiredError(LockLostError):
+    """The write was not applied, because this client has lost a lock. Stop the work, and release that lock."""
+
+    code = "LOCKEXPIRED"
+
+
 class WaitTimeoutError(GroveError):
     """The wait for a lock, an event or a condition timed out."""
 
@@ -188,7 +194,7 @@ class TlsError(GroveError):
     code = "TLS"
 
 
-_BY_CODE = {error.code: error for error in GroveError.__subclasses__()}
+_BY_CODE = {error.code: error for error in (*GroveError.__subclasses__(), LockExpiredError)}
 
 
 def error_for(code: str, detail: str, path: str) -> GroveError:

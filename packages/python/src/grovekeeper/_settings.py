@@ -95,7 +95,6 @@ class Settings:
     timeout: float
     session_timeout: float
     strict_read_order: bool
-    strict_close: bool
 
 
 def resolve_settings(
@@ -112,7 +111,6 @@ def resolve_settings(
     timeout: float,
     session_timeout: float,
     strict_read_order: bool = False,
-    strict_close: bool = False,
 ) -> Settings:
     """Validates the arguments. The environment is read only without `endpoints`: its secrets belong to its cluster."""
     variables = os.environ.items() if endpoints is None else ()
@@ -144,7 +142,6 @@ def resolve_settings(
         timeout=checked_duration("timeout", timeout),
         session_timeout=checked_duration("session_timeout", session_timeout),
         strict_read_order=checked_flag("strict_read_order", strict_read_order),
-        strict_close=checked_flag("strict_close", strict_close),
     )
 
 

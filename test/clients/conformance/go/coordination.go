@@ -82,6 +82,15 @@ func (b *block) stay(held context.Context, result object) error {
 	b.detach()
 	defer reportLoss(held, b.id)()
 	b.entered <- result
+	select {
+	case err := <-b.leave:
+		return err
+	case <-held.Done():
+	}
+	// A closed client keeps its locks until the callback has returned.
+	if errors.Is(context.Cause(held), grove.ErrClosed) {
+		return nil
+	}
 	return <-b.leave
 }
 

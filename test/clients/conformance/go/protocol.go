@@ -61,7 +61,7 @@ func encodeError(err error) object {
 		}
 	}
 	switch {
-	case errors.Is(err, grove.ErrLockLost):
+	case errors.Is(err, grove.ErrLockLost) && !errors.Is(err, grove.ErrLockExpired):
 		encoded["name"] = "LOCKLOST"
 	case errors.Is(err, grove.ErrClosed):
 		encoded["name"] = "CLOSED"

@@ -12,7 +12,6 @@ export interface Disruption {
   readonly credential: CredentialKind;
   /** True if every client must report a new session afterwards. */
   readonly endsSessions: boolean;
-  readonly revokesAccess?: true;
   /** Resolves once the cause has gone again. `pids` are the services' processes. */
   readonly run: (stage: Stage, pids: readonly number[]) => Promise<void>;
 }
@@ -73,14 +72,12 @@ export const disruptions: Readonly<Record<string, Disruption>> = {
   'access that is revoked and restored': {
     credential: 'password',
     endsSessions: false,
-    revokesAccess: true,
     run: (stage) => withoutAccess(stage, () => Promise.resolve()),
   },
 
   'a session that is closed while access is revoked': {
     credential: 'password',
     endsSessions: true,
-    revokesAccess: true,
     run: (stage) => withoutAccess(stage, () => closeSessions(stage)),
   },
 

@@ -80,14 +80,14 @@ const libraryObjects: Readonly<Record<string, Opener>> = {
     await stage.admin.create(`${path}/setting`, 'initial');
     const cache = await client.open('cache', { path });
     let seen = 0;
-    return async ({ revokesAccess }) => {
+    return async () => {
       const data = newValue();
       await stage.admin.setData(`${path}/setting`, data);
       await healed(() => cache.ask('cached'), { nodes: { [path]: '', [`${path}/setting`]: btoa(data) } });
       const changes = cache.received('cacheChange').slice(seen);
       seen += changes.length;
-      // Configuration must not appear deleted. The exception is Go's released promise to drop what the client may no longer read.
-      if (revokesAccess !== true || client.driver.name !== 'go') expect(changes.filter((change) => change.data === null)).toEqual([]);
+      // Configuration must not appear deleted.
+      expect(changes.filter((change) => change.data === null)).toEqual([]);
     };
   },
 

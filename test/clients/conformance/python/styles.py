@@ -86,7 +86,11 @@ class Blocking:
                 while not release.done():
                     if lock.wait_lost(0.02):
                         emit({"handle": handle, "event": "lost"})
-                        release.result()
+                        # A closed client keeps its locks until the block has ended.
+                        while not release.done() and not lock._scope.closed:
+                            time.sleep(0.02)
+                        if not release.done():
+                            return
                 release.result()
 
         await self.call(block)

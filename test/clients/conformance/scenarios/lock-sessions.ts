@@ -14,6 +14,20 @@ export const lockSessionScenarios: Scenarios = {
     expect([owners.length, new Set(owners).size]).toEqual([3, 1]);
   },
 
+  "P12: a holder's stalled write never takes effect after the lock has expired": async ({ admin, connect, driver, network, root }) => {
+    const proxies = await network();
+    const holder = await connect({ endpoints: proxies.endpoints, sessionTimeoutMs: 4_000 });
+    await holder.open('lock', { path: `${root}/lock` });
+    proxies.partition();
+    const outcome = holder.call('put', { path: root, data: 'stalled' }).then(() => 'success', String);
+    await eventually(() => childCount(admin, `${root}/lock`), 0);
+    await admin.setData(root, 'next');
+    proxies.heal();
+    // The TypeScript client sends its writes in the session of its locks.
+    expect(await outcome).toMatch(driver.name === 'typescript' ? /SESSIONEXPIRED|OUTCOMEUNKNOWN|CONNECTIONLOSS/ : /LOCKEXPIRED/);
+    expect(await admin.getData(root, { consistency: 'linearizable' })).toMatchObject({ stat: { version: 1 } });
+  },
+
   'P12: 100 waiters of one client acquire a lock in turn': async ({ client, root: path }) => {
     expect(await client.call('contend', { path, waiters: 100 })).toEqual({ acquired: 100, overlaps: 0 });
   },

@@ -24,13 +24,10 @@ const sessionTimeout, outage = 4 * time.Second, 8 * time.Second
 
 var checks = map[string]func(*stage){
 	"reads_survive_resets":          readsSurviveResets,
-	"write_after_a_lock_is_retried": func(s *stage) { writeIsRetried(s, true) },
-	"write_under_a_lock_is_retried": func(s *stage) { writeIsRetried(s, false) },
+	"write_after_a_lock_is_retried": writeIsRetried,
 	"release_needs_no_permission":   releaseNeedsNoPermission,
 	"oldest_instance_leads":         oldestInstanceLeads,
 	"registration_data_is_restored": registrationDataIsRestored,
-	"close_succeeds_after_a_cancel": closeSucceedsAfterACancel,
-	"close_is_prompt_in_an_outage":  closeIsPromptInAnOutage,
 }
 
 // stage has a client that connects through the proxy, and another that connects directly.
@@ -101,17 +98,11 @@ func readsSurviveResets(s *stage) {
 	}
 }
 
-func writeIsRetried(s *stage, releases bool) {
-	lock := must(s.client.Lock(s.ctx, s.root+"/lock"))
-	if releases {
-		is(lock.Unlock(), nil)
-	}
+func writeIsRetried(s *stage) {
+	is(must(s.client.Lock(s.ctx, s.root+"/lock")).Unlock(), nil)
 	s.proxy.partition()
 	time.AfterFunc(outage, s.proxy.reset)
 	require(must(s.client.Put(s.ctx, s.root+"/value", nil)).Created, "the write was applied twice")
-	if !releases {
-		is(lock.Err(), grove.ErrLockLost)
-	}
 	is(must(s.other.Lock(s.ctx, s.root+"/lock", grove.MaxWait(outage))).Unlock(), nil)
 }
 
@@ -145,21 +136,6 @@ func registrationDataIsRestored(s *stage) {
 	for start := time.Now(); string(must(s.other.Get(s.ctx, node)).Data) != "address"; time.Sleep(50 * time.Millisecond) {
 		require(time.Since(start) < outage, "the data was not restored")
 	}
-}
-
-func closeSucceedsAfterACancel(s *stage) {
-	ctx, cancel := context.WithCancel(s.ctx)
-	cancel()
-	s.client.Pipeline().Put(ctx, s.root+"/heartbeat", nil)
-	is(s.client.Close(), nil)
-}
-
-func closeIsPromptInAnOutage(s *stage) {
-	s.proxy.partition()
-	s.client.Pipeline().Put(s.ctx, s.root+"/heartbeat", nil)
-	start := time.Now()
-	s.client.Close()
-	require(time.Since(start) < 2*outage, "Close took", time.Since(start))
 }
 
 // proxy forwards TCP connections, and can discard their bytes.

@@ -22,8 +22,6 @@ from grovekeeper import Acl, Permission, connect
 ENDPOINT = sys.argv[1]
 SOON = 20
 CASES = []
-# The error depends on whether the write was sent before the close.
-UNFINISHED = (grovekeeper.OutcomeUnknownError, grovekeeper.ClosedError)
 
 
 def case(function):
@@ -115,8 +113,8 @@ def a_write_is_retried_after_a_lock_was_released(client):
 
 
 @case
-def a_write_is_retried_while_a_lock_and_a_registration_are_held(client):
-    write_through_an_outage(client, "/with-lock", lambda remote: (remote.lock("/locks/held"), remote.register("/held")))
+def a_write_is_retried_while_a_registration_is_held(client):
+    write_through_an_outage(client, "/with-registration", lambda remote: remote.register("/held"))
 
 
 FORK = """
@@ -212,31 +210,6 @@ def overwritten_registration_data_is_restored(client):
             registration.update(data)
             client.set(registration.znode, "other")
             eventually(lambda: client.get(registration.znode).text, data)
-
-
-@case
-def an_unfinished_pipelined_write_does_not_fail_the_close(_):
-    proxy = Proxy()
-    with connect(proxy.endpoint, timeout=1) as remote:
-        proxy.fail()
-        write = remote.pipeline.put("/unfinished", "")
-    with contextlib.suppress(*UNFINISHED):
-        raise AssertionError(write.result())
-
-
-@case
-def a_writing_task_does_not_delay_the_close_during_an_outage(_):
-    async def main():
-        async with grovekeeper.aio.connect(proxy.endpoint, timeout=30) as remote:
-            proxy.fail()
-            heartbeat = asyncio.create_task(remote.put("/unfinished", ""))
-            await asyncio.sleep(0)
-        with contextlib.suppress(*UNFINISHED):
-            raise AssertionError(await heartbeat)
-
-    proxy, started = Proxy(), time.monotonic()
-    asyncio.run(main())
-    assert time.monotonic() - started < SOON
 
 
 def run(function):

@@ -50,9 +50,7 @@ class QueueItem(Lock, _Decodable):
     def _bytes(self) -> bytes:
         return self.data
 
-    def _release(self, succeeded: bool) -> None:
-        if self._scope.detached:
-            return
+    def _remove(self, succeeded: bool) -> None:
         if succeeded and self.held:
             wait(self._scope.shielded(self._resource.complete()))
         else:

@@ -37,7 +37,7 @@ class Pending(Generic[T]):
         """Returns the result or raises the error, within the call's `timeout`. An interruption gives the call up."""
         if not self._exchange.finished:
             finish(self._exchange)
-        return self._decode(self._exchange.outcome())
+        return self._deliver(self._exchange)
 
     def _repeated(self) -> T:
         """Like `result`, but repeats a throttled request, provided that it then overtakes no later one."""
@@ -53,6 +53,11 @@ class Pending(Generic[T]):
                 break
             self._exchange = exchange.again()
             self._connection.submit(self._exchange)
+        return self._deliver(exchange)
+
+    def _deliver(self, exchange: Exchange) -> T:
+        if exchange.is_dropped:
+            self._connection.dropped.withdraw(exchange)
         return self._decode(exchange.outcome())
 
     def _may_repeat(self) -> bool:

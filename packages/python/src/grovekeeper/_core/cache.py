@@ -10,7 +10,7 @@ import weakref
 from collections.abc import Callable
 
 from .._conversion import stat_of
-from .._errors import CompactedError, GroveError
+from .._errors import CompactedError, GroveError, NoAuthError
 from .._proto import coordination_pb2 as pb
 from .._session.position import Position
 from .._session.watches import Subscription, parent_of
@@ -18,7 +18,7 @@ from .._types import CacheChange, Znode
 from .change_feed import ChangeFeed
 from .connection import Connection
 from .mirrors import Mirror
-from .runtime import now
+from .runtime import log, now
 from .subtree import SubtreePages
 
 _RELOAD_PAUSE = 0.05
@@ -118,9 +118,27 @@ class SubtreeMirror(Mirror):
                         del nodes[path]
                     else:
                         nodes[path] = node
+            denial = self._keep_unreadable(nodes, set(subtree.unreadable))
+            is_denial_new, self.denial = (denial is None) != (self.denial is None), denial
             gone: Changes = [(path, None) for path in reversed(self._nodes) if path not in nodes]
             self._backlog = None
-            self.publish(self._store_all([*gone, *nodes.items()]))
+            self.publish(self._store_all([*gone, *nodes.items()]) or is_denial_new)
+        if denial is not None and is_denial_new:
+            log.warning("cannot follow all of %r, and will retry: %s", self.path, denial)
+
+    def _keep_unreadable(self, nodes: dict[str, Znode], unreadable: set[str]) -> NoAuthError | None:
+        """Copies the cached znodes that a listing could not show into `nodes`. Returns an error if there are any."""
+        denial = None
+        for path in [path for path in self._nodes if path not in nodes]:
+            hiding = path
+            while hiding not in unreadable and hiding != self.path:
+                hiding = parent_of(hiding)
+            if hiding in unreadable:
+                nodes[path] = self._nodes[path]
+                denial = NoAuthError("the znode is no longer readable, so the cache keeps its last state", hiding)
+                # The deletion of an unreadable znode has no event.
+                self._needs_audit = True
+        return denial
 
     def on_start(self, position: Position) -> None:
         pass

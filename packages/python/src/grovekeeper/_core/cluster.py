@@ -17,6 +17,8 @@ from .._proto import coordination_pb2 as pb
 from .._session.queue import Queue, Request
 from .._settings import Settings
 from .credentials import RENEWAL_TIMEOUT, Credentials
+from .dropped_writes import DroppedWrites
+from .held_locks import HeldLocks
 from .link import Link, Metadata, Stream
 from .login_check import LoginCheck
 from .renewal_links import RenewalLinks
@@ -48,6 +50,8 @@ class Cluster:
         self.queue = Queue()
         self.inbox: deque[Request] = deque()
         """The requests that other threads have submitted, on their way to the queues of their sessions."""
+        self.held = HeldLocks()
+        self.dropped = DroppedWrites()
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
         """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
@@ -101,7 +105,10 @@ class Cluster:
         count = len(self.inbox)
         for _ in range(count):
             request = self.inbox.popleft()
-            request.session.queue.submit(request)
+            if self.held.admits(request) or request.session.ended is not None:
+                request.session.queue.submit(request)
+            else:
+                request.finish(pb.Answer(code=pb.ERROR_CODE_LOCKEXPIRED))
         return count > 0
 
     def encode(self, request: Any) -> bytes:

@@ -18,6 +18,7 @@ from .._types import State
 from .cluster import CLOSED, SILENCE, Cluster
 from .drain import Drain
 from .exchange import Exchange, exchange_factory
+from .keep_alive import keep_alive
 from .link import Link
 from .mistakes import await_mistakes, find_mistakes
 from .owned_node import OwnedNode, OwnedNodes
@@ -25,12 +26,14 @@ from .retries import UNAVAILABLE
 from .runtime import done_within, log, now
 from .session_stream import SessionStream
 
-_MIN_FEATURE_LEVEL = 7
+_MIN_FEATURE_LEVEL = 8
 """A cluster at a lower level may ignore a field, such as the condition of a write."""
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
 """Seconds that a close waits for a silent cluster. The wait for writes counts, but leaves a sixth for the sessions."""
+_BLOCK_WAIT = 1.0
+"""Seconds that a close waits for the blocks of locks. The limit is needed, because the caller can be inside one."""
 
 
 class Stoppable(Protocol):
@@ -53,8 +56,7 @@ class Connection(Cluster):
         self.owner = SessionStream(self, min(settings.session_timeout, 3600), True, SideQueue(self.queue))
         """The session that creates and deletes the ephemeral znodes of the recipes."""
         self.owner.on_tick = self._tick
-        # Closing the session releases its locks, which must follow the client's earlier writes.
-        self.owner.before_close = self.settle_writes
+        self.owner.before_close = self._before_release
         self.nodes = OwnedNodes(self, self.owner)
         self._tasks: dict[SessionStream, asyncio.Task[None]] = {}
         self.listeners: dict[Callable[[State], object], None] = {}
@@ -63,7 +65,9 @@ class Connection(Cluster):
         self.main.core.on_state = self.owner.core.on_state = self._report_state
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
-        self.drain = Drain(settings)
+        self.drain = Drain(self)
+        self._is_closed = asyncio.Event()
+        """Set once `close` may return, which can precede the end of `_closing`."""
 
     def _tick(self) -> None:
         while self.deferred:
@@ -139,7 +143,7 @@ class Connection(Cluster):
         if (level := (await self.refresh_info(deadline)).feature_level) < _MIN_FEATURE_LEVEL:
             raise errors.UnimplementedError(
                 f"the cluster is at feature level {max(1, level)}, but this client requires level {_MIN_FEATURE_LEVEL};"
-                " upgrade the replicas to 0.5.0 or later, and run `grove member raise`"
+                " upgrade the replicas, and run `grove member raise`"
             )
 
     async def refresh_info(self, deadline: float) -> pb.GetServerInfoResponse:
@@ -160,9 +164,12 @@ class Connection(Cluster):
     def new_write(
         self, request: pb.Request, path: str, deadline: float, owner: SessionStream | None = None
     ) -> Exchange:
+        """Returns a write of the application, which depends on the locks that it holds now."""
         if owner is not None and owner.core.queue.main is not self.queue:
             raise ValueError("the session belongs to another client; open one with this client")
-        return self.new_exchange(owner or self.main, request, path, True, deadline)
+        write = self.new_exchange(owner or self.main, request, path, True, deadline)
+        self.held.bind(write, self.owner.core.id)
+        return write
 
     def mark_awaited(self, exchange: Exchange, calls_overlap: bool) -> None:
         """Relaxes the order of a request that its caller waits for. Concurrent callers are usually independent."""
@@ -176,6 +183,8 @@ class Connection(Cluster):
         if self.scope.closed:
             exchange.finish(None, errors.ClosedError(CLOSED))
         else:
+            if exchange.is_write:
+                exchange.on_drop = self.dropped.add
             exchange.stream.submit(exchange)
 
     async def read(
@@ -184,13 +193,13 @@ class Connection(Cluster):
         """Reads on behalf of the background loop."""
         exchange = self.new_read(request, path, deadline, linearizable)
         exchange.needs_leader = needs_leader
-        return await self._send(exchange)
+        return await self.send(exchange)
 
     async def write(self, request: pb.Request, path: str, deadline: float, node: OwnedNode | None = None) -> pb.Answer:
-        """Writes on behalf of the background loop. With `node`, the write is sent only in that node's session."""
-        exchange = self.new_write(request, path, deadline, None if node is None else self.owner)
+        """Writes on behalf of a recipe, whatever locks are held. With `node`, only that node's session sends it."""
+        exchange = self.new_exchange(self.main if node is None else self.owner, request, path, True, deadline)
         exchange.parts = [path] * len(request.multi.parts)
-        return await self._send(exchange, node)
+        return await self.send(exchange, node)
 
     def start_catch_up(self, deadline: float) -> Exchange | None:
         """Safe in any thread. Returns a read after which watches and caches show all that the client has seen.
@@ -211,7 +220,7 @@ class Connection(Cluster):
                 return
             await asyncio.sleep(delay)
 
-    async def _send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
+    async def send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
         while True:
             exchange.stream.submit(exchange if node is None else node.bind(exchange))
             try:
@@ -229,7 +238,13 @@ class Connection(Cluster):
             self.empty_inbox()
             return self.queue.unsettled_writes()
 
-    async def settle_writes(self, deadline: float = math.inf) -> None:
+    async def _before_release(self, deadline: float) -> None:
+        """Closing the recipes' session releases its locks, which must follow the leaders' tasks and earlier writes."""
+        if any(node.is_leading and node.end_reason() is not None for node in list(self.nodes.in_blocks)):
+            raise errors.OperationTimeoutError("the task of a leader is still running")
+        await self.settle_writes(deadline)
+
+    async def settle_writes(self, deadline: float) -> None:
         """Waits until none of the client's writes so far can still take effect."""
         writes, pause = self.unsettled_writes(), 0.001
         while writes := [write for write in writes if write.can_take_effect]:
@@ -243,26 +258,55 @@ class Connection(Cluster):
     async def close(self) -> None:
         if self._closing is None:
             self.scope.close()
+            self.dropped.is_closing = True
             self._closing = asyncio.create_task(self._close())
-        await done_within(self._closing, math.inf)
+            self._closing.add_done_callback(lambda _: self._is_closed.set())
+        await self._is_closed.wait()
         self.drain.report()
 
+    @property
+    def is_release_deferred(self) -> bool:
+        """True if `close` has returned, but has left the release to the end of the last block. Safe in any thread."""
+        return self._is_closed.is_set() and self._closing is not None and not self._closing.done()
+
+    async def await_release(self) -> None:
+        assert self._closing is not None
+        await done_within(self._closing, _CLOSE_TIMEOUT)
+
     async def _close_stream(self, stream: SessionStream) -> None:
-        self._tasks[stream].cancel()
-        await done_within(self._tasks[stream], math.inf)
-        await stream.close()
+        if stream in self._tasks:
+            await done_within(self._tasks[stream], math.inf)
+            await stream.close()
+
+    async def _outlast_blocks(self) -> None:
+        """Keeps the recipes' session alive after its stream has ended, until the blocks of all locks have ended."""
+        deadline, renewal = now() + _BLOCK_WAIT, None
+        while self.nodes.in_blocks and self.owner.core.id:
+            if renewal is None or renewal.done():
+                renewal = asyncio.create_task(keep_alive(self, self.owner.core))
+            if now() >= deadline and not self._is_closed.is_set():
+                log.info("the closed client keeps its locks until their blocks have ended")
+                self._is_closed.set()
+            await asyncio.sleep(0.02)
+        if renewal is not None:
+            renewal.cancel()
 
     async def _close(self) -> None:
+        writes = self.unsettled_writes()
         with self.mutex:
             for node in self.nodes.owned:
                 if node.is_granted:
                     node.end(CLOSED)
             releases = [node.settled for node in self.nodes.owned if node.is_unwanted]
-        silence = await self.drain.wait(self.unsettled_writes(), releases)
+        silence = await self.drain.wait(writes, releases)
         self.main.end(errors.ClosedError(CLOSED))
         self.owner.end(errors.ClosedError(CLOSED))
+        for task in self._tasks.values():
+            task.cancel()
         stops = [resource.stop(CLOSED) for resource in list(self.resources)]
-        stops += [asyncio.create_task(self._close_stream(stream)) for stream in self._tasks]
+        stops.append(asyncio.create_task(self._close_stream(self.main)))
+        await self._outlast_blocks()
+        stops.append(asyncio.create_task(self._close_stream(self.owner)))
         stopping = asyncio.gather(*stops, return_exceptions=True)
         if not await done_within(stopping, max(_CLOSE_TIMEOUT - silence, _CLOSE_TIMEOUT / 6)):
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")
@@ -271,6 +315,7 @@ class Connection(Cluster):
         self.login.close()
         self.data.close()
         self.control.close()
+        self.scope.mark_disconnected()
 
     async def _compare_endpoints(self, deadline: float) -> None:
         """Checks that the endpoints that respond belong to one cluster, and selects the first of them."""

@@ -87,7 +87,9 @@ class Exchange(Request):
         if answer is None:
             raise self._failure()
         if answer.code and not (self.allows_missing and answer.code == pb.ERROR_CODE_NONODE):
-            error = errors.error_for_number(answer.code, answer.message, self.path)
+            # The replica's message for LOCKEXPIRED names a field of the protocol.
+            message = "" if answer.code == pb.ERROR_CODE_LOCKEXPIRED else answer.message
+            error = errors.error_for_number(answer.code, message, self.path)
             error.zxid, error.retry_after = answer.zxid, answer.retry_after_ms / 1000
             error.part = next((index for index, part in enumerate(answer.multi.results) if part.code), None)
             if error.part is not None:

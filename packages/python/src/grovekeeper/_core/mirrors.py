@@ -14,10 +14,12 @@ class Mirror(Resource):
         super().__init__(connection, path)
         self._is_live = False
         self.revision = 0
+        self.denial: GroveError | None = None
+        """Set while a part of the copy is kept although it has become unreadable. Unlike `error`, it fails no read."""
 
     @property
     def live(self) -> bool:
-        return self._is_live
+        return self._is_live and self.denial is None
 
     async def follow(self) -> None:
         raise NotImplementedError

@@ -30,6 +30,8 @@ class OwnedNodes:
         self.new_exchange = exchange_factory(cluster.chroot)
         self.owned: set[OwnedNode] = set()
         """The nodes that exist. Requires the mutex."""
+        self.in_blocks: set[OwnedNode] = set()
+        """The nodes of the locks whose `with` blocks are running. Any thread may change the set."""
         stream.core.on_loss = self._on_session_loss
         # Unwanted znodes do not count, so that they expire if their deletion cannot be delivered.
         stream.core.is_holder = lambda: any(not node.is_unwanted for node in self.owned)
@@ -65,6 +67,8 @@ class OwnedNode:
         self.token = 0
         self.is_granted = False
         """True once the node stands for a lock, which ends as soon as the session is suspended."""
+        self.is_leading = False
+        """True while the block of a leadership is running. The node then stays, even after a loss."""
         self.late_loss: str | None = None
         """The reason for a loss that was detected only during the release."""
         self.settled: concurrent.futures.Future[None] = concurrent.futures.Future()
@@ -132,6 +136,7 @@ class OwnedNode:
 
     def _set_end(self, reason: str) -> None:
         if self._end is None:
+            self._cluster.held.mark_lost(self)
             self._end = reason
             self._on_end()
 

@@ -62,15 +62,14 @@ def now() -> float:
 
 def _check_fork() -> None:
     """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
-    version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
     remedy = "connect only after forking, or use the spawn start method of multiprocessing"
     if uses_gevent():
         raise RuntimeError(f"under gevent, gRPC cannot work if the parent used a Grove client before fork(); {remedy}")
-    # Before 1.86, gRPC skips its fork handlers while a stream is open.
-    if _open_scopes and version < (1, 86):
+    # gRPC skips its fork handlers while a stream is open. The child then inherits the state of the polling thread.
+    if _open_scopes:
         raise RuntimeError(
-            f"gRPC {grpc.__version__} cannot work in this process, because its parent had an open Grove client at "
-            f"fork(); close that client first, upgrade grpcio to 1.86, {remedy}"
+            "gRPC cannot work in this process, because its parent had an open Grove client at fork(); "
+            f"close that client first, {remedy}"
         )
 
 
@@ -259,9 +258,12 @@ class Scope:
 
     def close(self) -> None:
         self.closed = True
-        _open_scopes.discard(self)
         for task in self._calls:
             task.cancel()
+
+    def mark_disconnected(self) -> None:
+        """Records that the client's streams have ended, so that gRPC works in a child that is forked from now on."""
+        _open_scopes.discard(self)
 
     def _start(self, coroutine: Coroutine[Any, Any, T], tasks: set[asyncio.Task[Any]]) -> concurrent.futures.Future[T]:
         if self.detached:

@@ -14,7 +14,7 @@ class SessionKeeper(Resource):
     def __init__(self, connection: Connection, timeout: float) -> None:
         super().__init__(connection, "")
         self.stream = SessionStream(connection, connection.granted_timeout(timeout), renewable=False)
-        self.drain = Drain(connection.settings)
+        self.drain = Drain(connection, self.stream.core)
 
     @property
     def alive(self) -> bool:
@@ -33,7 +33,7 @@ class SessionKeeper(Resource):
             await self.stream.close()
 
     async def close(self, wait: float) -> None:
-        await self.drain.wait([each for each in self.connection.unsettled_writes() if each.session is self.stream.core])
+        await self.drain.wait(self.connection.unsettled_writes())
         await super().close(wait)
         self.drain.report()
 

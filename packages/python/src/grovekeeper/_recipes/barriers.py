@@ -22,7 +22,9 @@ async def raise_barrier(connection: Connection, path: str, deadline: float) -> N
     with contextlib.suppress(NodeExistsError):
         while True:
             try:
-                await connection.write(pb.Request(create=pb.CreateRequest(path=path)), path, deadline)
+                await connection.send(
+                    connection.new_write(pb.Request(create=pb.CreateRequest(path=path)), path, deadline)
+                )
                 return
             except NoNodeError:
                 await create_containers(connection, parent_of(path), deadline)

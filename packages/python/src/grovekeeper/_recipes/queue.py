@@ -129,7 +129,8 @@ class ClaimKeeper(HoldKeeper):
         if was_held and self._is_recorded and attempts.started > 1:
             # The caller reports the failure of its work, so this write may fail silently.
             request = _multi(self._update(attempts._replace(delay_ms=delay_ms)))
-            self.connection.main.submit(self.connection.new_write(request, self.path, self.connection.deadline()))
+            main = self.connection.main
+            main.submit(self.connection.new_exchange(main, request, self.path, True, self.connection.deadline()))
         await self.close(wait)
 
     async def _claim_next(self) -> bool:

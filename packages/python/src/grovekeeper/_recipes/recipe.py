@@ -156,6 +156,7 @@ class HoldKeeper(Recipe):
 
     node: OwnedNode
     on_loss: Callable[[], None] | None = None
+    is_election = False
     _is_watched = False
 
     async def try_acquire(self) -> bool:
@@ -174,6 +175,23 @@ class HoldKeeper(Recipe):
         if (reason := self.node.late_loss if reason == RELEASED else reason) is None:
             return None
         return LockLostError(f"the lock was lost: {reason}. Stop the work that it protects", self.path)
+
+    def begin_use(self) -> None:
+        """Makes the application's writes depend on the hold. Safe in any thread."""
+        self.connection.held.add(self.node)
+        if not self.held:
+            self.connection.held.mark_lost(self.node)
+
+    def begin_block(self) -> None:
+        """Keeps a close of the client from releasing the hold. Safe in any thread."""
+        self.node.is_leading = self.is_election
+        self.connection.nodes.in_blocks.add(self.node)
+
+    def end_use(self) -> None:
+        """Undoes `begin_use` and `begin_block`. Safe in any thread."""
+        self.connection.held.remove(self.node)
+        self.node.is_leading = False
+        self.connection.nodes.in_blocks.discard(self.node)
 
     def grant(self) -> bool:
         """Returns False unless the session is confirmed for long enough to be of use. Safe in any thread."""
@@ -216,7 +234,11 @@ class HoldKeeper(Recipe):
         if (reason := node.end_reason()) != RELEASED and not self.connection.scope.closed:
             log.warning("the lock %r was lost: %s", self.path, reason)
             # The holder has as long to stop as it would have before the expiry of its session.
-            asyncio.get_running_loop().call_later(self.connection.owner.core.monitor.timeout / 3, node.remove)
+            asyncio.get_running_loop().call_later(self.connection.owner.core.monitor.timeout / 3, self._give_up)
+
+    def _give_up(self) -> None:
+        if not self.node.is_leading:
+            self.node.remove()
 
     def on_node_end(self) -> None:
         if self._is_watched:

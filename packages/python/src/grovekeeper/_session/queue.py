@@ -83,6 +83,13 @@ class Request:
     is_settled = False
     """True once a write that was sent can no longer take effect."""
     syncs = 0
+    lock_session_id = 0
+    """The cluster refuses the write if this session has ended. 0 if the client held no lock when the write began."""
+    lock_epoch: object = None
+    """See `HeldLocks`."""
+    on_drop: Callable[[Request], None] | None = None
+    is_dropped = False
+    """`on_drop` is called if there is no answer. See `DroppedWrites`."""
     awaited: list[Request]
     """For a write in a `SideQueue`: the earlier writes of the main queue that may still take effect."""
 
@@ -98,6 +105,8 @@ class Request:
         """A write that was sent keeps its place, so every later request is executed after its outcome is final."""
         if not self.finished:
             self.answer, self.error = answer, error
+            if answer is None and self.on_drop is not None:
+                self.on_drop(self)
             # Another thread may set `on_finish` and then check `finished`, so the order matters.
             self.finished = True
             if self.on_finish is not None:

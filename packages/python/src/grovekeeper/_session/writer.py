@@ -24,7 +24,7 @@ answer. Otherwise the placeholder uses up the sequence number, and fails."""
 
 # These fields are written by hand, so that a request is encoded once and a resend only copies bytes.
 _REQUESTS, _ACKNOWLEDGED = b"\x1a", b"\x20"
-_ID, _SEQUENCE, _LINEARIZABLE, _MIN_ZXID = b"\x08", b"\x10", b"\x18\x02", b"\x20"
+_ID, _SEQUENCE, _LINEARIZABLE, _MIN_ZXID, _LOCK_SESSION_ID = b"\x08", b"\x10", b"\x18\x02", b"\x20", b"\x28"
 
 
 class Writer:
@@ -108,6 +108,8 @@ class Writer:
         if request.is_write:
             if not request.sequence:
                 request.sequence = session.sequence = session.sequence + 1
+            if request.lock_session_id:
+                header += _LOCK_SESSION_ID + varint(request.lock_session_id)
             return header + _SEQUENCE + varint(request.sequence)
         if self._is_linearizable(request):
             request.syncs = queue.syncs_requested

@@ -185,7 +185,9 @@ class Client(Tree):
         self, path: str, data: Data = b"", *, naming: LockNaming = "curator", timeout: float | None = None
     ) -> Lock:
         """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
-        return await self._acquire(path, lock_tag("election", naming), data, naming, timeout)
+        leadership = await self._acquire(path, lock_tag("election", naming), data, naming, timeout)
+        leadership._resource.is_election = True
+        return leadership
 
     async def lead(
         self,
@@ -199,7 +201,8 @@ class Client(Tree):
         """Campaigns, and calls `function` with the leadership. Resigns when it returns, and returns its result.
 
         If the leadership is lost first, `function` must stop, and is called again after a new campaign. With asyncio,
-        the loss cancels it. `timeout` applies to each campaign.
+        the loss cancels it. The client never resigns before `function` has ended. `timeout` applies to each
+        campaign.
         """
         if not callable(function):
             raise TypeError("pass the function that does the leader's work after the path, and then the data")
@@ -214,6 +217,7 @@ class Client(Tree):
                     raise
             tag = lock_tag("election", naming)
             leadership = await self._acquire(path, tag, data, naming, timeout, is_established=True)
+            leadership._resource.is_election = True
 
     @opener
     async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
@@ -266,9 +270,15 @@ class Client(Tree):
     async def close(self) -> None:
         """Waits for pipelined writes, ends every other call, and releases all locks, registrations and sessions.
 
-        It waits for the writes for at most the `timeout` of `connect`, and logs a warning if some do not complete; see
-        `strict_close`. While an exception is being handled, and in a finalizer or a signal handler, it waits only 1 s
-        for them and never raises. The rest takes about 3 s at most.
+        It waits for the writes for at most the `timeout` of `connect`, or for 1 s while an exception is being handled,
+        and in a finalizer or a signal handler. The rest takes about 3 s at most.
+
+        Locks count as lost at once. Locks and registrations are released only after the `with` blocks of all locks and
+        the functions of `lead` have ended. If that takes more than 1 s, the call returns, and the release follows.
+
+        Raises:
+            OutcomeUnknownError: Writes of the pipeline or of coroutines got no answer, and their calls had not raised
+                that before the close.
         """
         if not self._scope.detached:
             await self._close(is_interrupting())
@@ -298,6 +308,7 @@ class Client(Tree):
             if (read := self._connection.start_catch_up(keeper.deadline)) is not None:
                 await finish(read)
             if (read is None or (read.answer is not None and not read.answer.code)) and keeper.grant_if_alone():
+                keeper.begin_use()
                 return lock
         except BaseException:
             await lock._close(ABORT_WAIT)
@@ -321,7 +332,6 @@ async def connect(
     connect_timeout: float = 10,
     session_timeout: float = 10,
     strict_read_order: bool = False,
-    strict_close: bool = False,
 ) -> Client:
     """Connects to a cluster, and verifies the cluster ID and the credentials.
 
@@ -349,11 +359,10 @@ async def connect(
         strict_read_order: Treat every read like a pipelined one, which raises ReadOvertakenError after a reconnect if
             it may show a state from after any later write of this client. By default, a coroutine's read raises it
             only if that write can itself have changed the result, and a blocking read never does.
-        strict_close: Make `close` raise OutcomeUnknownError if writes of the pipeline or of coroutines do not complete
-            within `timeout`. By default, it logs a warning.
 
     Raises:
-        ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet.
+        ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet, and in a
+        process whose parent had an open client at fork().
     """
     checked_duration("connect_timeout", connect_timeout)
     settings = resolve_settings(
@@ -369,7 +378,6 @@ async def connect(
         timeout=timeout,
         session_timeout=session_timeout,
         strict_read_order=strict_read_order,
-        strict_close=strict_close,
     )
     connection = Connection(settings)
     client = Client(connection)

@@ -49,9 +49,7 @@ class QueueItem(Lock, _Decodable):
     def _bytes(self) -> bytes:
         return self.data
 
-    async def _release(self, succeeded: bool) -> None:
-        if self._scope.detached:
-            return
+    async def _remove(self, succeeded: bool) -> None:
         if succeeded and self.held:
             await wait(self._scope.shielded(self._resource.complete()))
         else:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Coroutine
 from types import TracebackType
 from typing import Any, Generic, TypeVar
@@ -13,7 +14,7 @@ from .._core.runtime import Scope, is_interrupting, may_wait, now
 from .._core.session import SessionKeeper
 from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
-from .._errors import ClosedError, GroveError, LockLostError
+from .._errors import ClosedError, GroveError, LockLostError, OutcomeUnknownError
 from .._proto import coordination_pb2 as pb
 from .._recipes.recipe import HoldKeeper
 from .._recipes.registration import InstanceKeeper
@@ -35,10 +36,15 @@ async def close_after_writes(
 ) -> None:
     if is_hurried := is_hurried or not may_wait():
         drain.hurry()
+    in_progress = sys.exc_info()[1]
     try:
         await wait_for_cleanup(scope.shielded(close()), 0 if is_hurried else drain.timeout)
+    except OutcomeUnknownError:
+        # The error is logged. It must not replace Ctrl-C or a cancellation, which report an incomplete run themselves.
+        if in_progress is None or isinstance(in_progress, Exception | SystemExit):
+            raise
     finally:
-        # If the wait was interrupted, no caller is left to receive an error.
+        # If the wait was interrupted, no caller is left to wait for.
         drain.hurry()
 
 
@@ -168,9 +174,17 @@ class Lock(Handle[HoldKeeper]):
 
     Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
     A lost lock is never restored.
+
+    Every write that the client begins before the release, in any thread or task, takes effect before the lock passes
+    on, or raises LockExpiredError. A lost lock must therefore be released too.
     """
 
     _guard: BodyGuard | None = None
+
+    async def _start(self: L, deadline: float) -> L:
+        await super()._start(deadline)
+        self._resource.begin_use()
+        return self
 
     @property
     def path(self) -> str:
@@ -184,7 +198,7 @@ class Lock(Handle[HoldKeeper]):
 
     @property
     def znode(self) -> str:
-        """The lock node. A `multi` that includes `op.check(lock.znode)` is applied only while the lock exists."""
+        """The path of the lock node."""
         return self._resource.node.znode
 
     @property
@@ -216,19 +230,30 @@ class Lock(Handle[HoldKeeper]):
         await self._release(succeeded=False)
 
     async def _release(self, succeeded: bool) -> None:
-        if not self._scope.detached:
-            limit = CLOSE_WAIT if succeeded else ABORT_WAIT
-            deadline = now() + limit
-            self._resource.node.remove()
-            if not await wait_directly(self._resource.node.settled, limit):
-                await self._close(limit)
-            elif now() < deadline and (read := self._resource.connection.start_catch_up(deadline)) is not None:
-                await finish(read)
+        if self._scope.detached:
+            return
+        connection = self._resource.connection
+        self._resource.end_use()
+        # A throttled write must not be repeated behind the release.
+        connection.last_submitted = None
+        await self._remove(succeeded)
+        if connection.is_release_deferred and not connection.nodes.in_blocks:
+            await wait_for_cleanup(self._scope.shielded(connection.await_release()))
+
+    async def _remove(self, succeeded: bool) -> None:
+        limit = CLOSE_WAIT if succeeded else ABORT_WAIT
+        deadline = now() + limit
+        self._resource.node.remove()
+        if not await wait_directly(self._resource.node.settled, limit):
+            await self._close(limit)
+        elif now() < deadline and (read := self._resource.connection.start_catch_up(deadline)) is not None:
+            await finish(read)
 
     async def __aenter__(self: L) -> L:
         if self._guard is not None:
             raise RuntimeError("a Lock can be entered only once; acquire a new one from the client")
         self._guard = BodyGuard(self._resource)
+        self._resource.begin_block()
         return self
 
     async def __aexit__(

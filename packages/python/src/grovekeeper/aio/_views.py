@@ -45,8 +45,8 @@ class View(Handle[M], Generic[M, V]):
 
     @property
     def error(self) -> GroveError | None:
-        """The error that reads currently raise, or None."""
-        return self._resource.error
+        """The error that reads currently raise, or a NoAuthError for a part that has become unreadable, or None."""
+        return self._resource.error or self._resource.denial
 
     async def wait_for(self, condition: Callable[[V], object], timeout: float | None = None) -> V:
         """Returns the value as soon as `condition(value)` is true. Raises WaitTimeoutError after `timeout` seconds."""
@@ -87,11 +87,14 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
     A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
     reloading. The exception is the result of a write that creates an ephemeral znode.
 
+    A cached descendant that becomes unreadable keeps its last state. `error` reports that, and `live` is False, until
+    the znode is readable again or deleted.
+
     The fields of a cached Stat that describe children or the ACL are not kept up to date.
     """
 
     def get(self, path: str) -> Znode | None:
-        """Returns the znode at an absolute path, or None if it does not exist or is not readable."""
+        """Returns the znode at an absolute path, or None if it does not exist or has never been readable."""
         return self._readable().get(self._inside(path))
 
     def children(self, path: str | None = None) -> list[Znode]:
