@@ -30,7 +30,7 @@ type Change struct {
 // is readable again or deleted.
 //
 // A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
-// reloading. The exception is the result of a write that creates an [Ephemeral] znode.
+// reloading.
 //
 // The returned data is shared and must not be modified. The fields of a Stat that describe children or the ACL are not
 // kept up to date.

@@ -59,7 +59,7 @@ func (c *Client) awaitPipeline(ctx context.Context) bool {
 	return c.settle(ctx, background, (*session.Request).IsPendingPipelined) == nil
 }
 
-// catchUp waits until the watches and caches, which use the main session, have the changes that the recipes' session has seen.
+// catchUp waits until the watches and caches, which use the main session, have the changes that the other sessions have seen.
 // It fails only if ctx ends.
 func (c *Client) catchUp(ctx context.Context, path string) error {
 	var isBehind bool

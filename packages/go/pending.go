@@ -51,7 +51,17 @@ func (p *Pending[T]) Wait() (result T, err error) {
 		})
 		return result, failure
 	}
-	return p.decode(p.answer), nil
+	return p.deliver(), nil
+}
+
+// deliver returns the result once the watches and caches, which use the main session, have the changes that it shows.
+func (p *Pending[T]) deliver() T {
+	if p.options.session != nil {
+		ctx, cancel := p.client.callContext(p.ctx, idempotent)
+		defer cancel()
+		p.client.catchUp(ctx, "/")
+	}
+	return p.decode(p.answer)
 }
 
 // waitRetrying is Wait for a blocking call. No other call is ordered after such a call, so it can be sent again.
@@ -59,7 +69,7 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 	for failures := 0; ; failures++ {
 		failure := p.wait()
 		if failure == nil {
-			return p.decode(p.answer), nil
+			return p.deliver(), nil
 		}
 		if p.answer == nil || (failure.Code != ErrThrottled && failure.Code != ErrNotReadOnly) {
 			return result, failure

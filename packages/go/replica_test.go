@@ -404,3 +404,14 @@ func TestQueueOrdersDelaysAndRetriesItems(t *testing.T) {
 		t.Fatalf("got %v after %v and %v", got, backoff, time.Since(start))
 	}
 }
+
+func TestCacheShowsAnOwnEphemeralZnodeAtOnce(t *testing.T) {
+	ctx, client, root := setUp(t)
+	cache, ephemeral := must(client.Cache(ctx, root)), grove.Ephemeral(must(client.NewSession(ctx)))
+	for range 200 {
+		node := must(client.Create(ctx, root+"/e-", nil, ephemeral, grove.Sequential()))
+		if _, ok := cache.Get(node.Path); !ok {
+			t.Fatalf("the cache lacks %s", node.Path)
+		}
+	}
+}

@@ -143,3 +143,10 @@ def test_cancelled_waits_lose_no_event(client: Client, grove_replica: Replica) -
             assert seen == sorted(write.zxid for write in await writes)
 
     asyncio.run(asyncio.wait_for(main(), 20))
+
+
+def test_a_cache_shows_an_own_ephemeral_znode_at_once(client: Client) -> None:
+    client.create("/c")
+    with client.cache("/c") as cache, client.session() as session:
+        for _ in range(200):
+            assert cache.get(client.create("/c/e-", ephemeral=session, sequential=True).path) is not None

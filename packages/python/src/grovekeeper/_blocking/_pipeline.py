@@ -56,9 +56,14 @@ class Pending(Generic[T]):
         return self._deliver(exchange)
 
     def _deliver(self, exchange: Exchange) -> T:
+        connection = self._connection
         if exchange.is_dropped:
-            self._connection.dropped.withdraw(exchange)
-        return self._decode(exchange.outcome())
+            connection.dropped.withdraw(exchange)
+        answer = exchange.outcome()
+        # Watches and caches use the main session, and must have the changes that the result shows.
+        if exchange.stream is not connection.main and (read := connection.start_catch_up(exchange.deadline)):
+            finish(read)
+        return self._decode(answer)
 
     def _may_repeat(self) -> bool:
         return not CALLS_OVERLAP or self._connection.last_submitted is self._exchange

@@ -36,7 +36,7 @@ class Pending(Generic[T]):
         """Returns the result or raises the error, within the call's `timeout`. An interruption gives the call up."""
         if not self._exchange.finished:
             await finish(self._exchange)
-        return self._deliver(self._exchange)
+        return await self._deliver(self._exchange)
 
     async def _repeated(self) -> T:
         """Like `result`, but repeats a throttled request, provided that it then overtakes no later one."""
@@ -52,12 +52,17 @@ class Pending(Generic[T]):
                 break
             self._exchange = exchange.again()
             self._connection.submit(self._exchange)
-        return self._deliver(exchange)
+        return await self._deliver(exchange)
 
-    def _deliver(self, exchange: Exchange) -> T:
+    async def _deliver(self, exchange: Exchange) -> T:
+        connection = self._connection
         if exchange.is_dropped:
-            self._connection.dropped.withdraw(exchange)
-        return self._decode(exchange.outcome())
+            connection.dropped.withdraw(exchange)
+        answer = exchange.outcome()
+        # Watches and caches use the main session, and must have the changes that the result shows.
+        if exchange.stream is not connection.main and (read := connection.start_catch_up(exchange.deadline)):
+            await finish(read)
+        return self._decode(answer)
 
     def _may_repeat(self) -> bool:
         return not CALLS_OVERLAP or self._connection.last_submitted is self._exchange

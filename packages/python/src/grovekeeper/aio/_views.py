@@ -85,7 +85,7 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
     """A copy of a subtree, whose value is `snapshot()`. Returned by `Client.cache`.
 
     A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
-    reloading. The exception is the result of a write that creates an ephemeral znode.
+    reloading.
 
     A cached descendant that becomes unreadable keeps its last state. `error` reports that, and `live` is False, until
     the znode is readable again or deleted.
