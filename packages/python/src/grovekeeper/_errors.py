@@ -194,7 +194,8 @@ class TlsError(GroveError):
     code = "TLS"
 
 
-_BY_CODE = {error.code: error for error in (*GroveError.__subclasses__(), LockExpiredError)}
+_BY_CODE = {error.code: error for error in GroveError.__subclasses__()}
+_BY_CODE[LockExpiredError.code] = LockExpiredError
 
 
 def error_for(code: str, detail: str, path: str) -> GroveError:
