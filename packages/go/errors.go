@@ -87,8 +87,8 @@ const (
 	ErrLockBusy
 	// ErrTLS means that the TLS handshake failed.
 	ErrTLS
-	// ErrReadOvertaken means that a pipelined read was unanswered when the connection was lost, and a later write had already
-	// been applied. The error also matches [ErrConnectionLoss].
+	// ErrReadOvertaken means that a pipelined read was resent after a later write, and the state from before that write is
+	// unavailable. The error also matches [ErrConnectionLoss].
 	ErrReadOvertaken
 )
 

@@ -21,8 +21,8 @@ const maxQueued = 10_000
 // goroutine can have thousands of requests in flight. A method waits only while 10,000 requests are still unsent.
 //
 // All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
-// A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones. A read that a
-// later write has overtaken during a failover fails with [ErrReadOvertaken] if its result could show that write.
+// A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones. A read never
+// shows a later write, even after a failover.
 type Pipeline struct {
 	client *Client
 	// isBlocking is true if the caller waits for each result, so that no request is ordered after a pending one.

@@ -21,8 +21,6 @@ export interface RequestRecord {
    * is rejected for lack of a leader does not consume a number.
    */
   sequence: number;
-  /** For an answered read on a session stream: the number of writes that the session sent before it. */
-  precedingWrites?: number;
   /** The request ID as text, or an empty string if the request has no ID. */
   readonly requestId: string;
   readonly isWrite: boolean;
@@ -64,8 +62,6 @@ export interface ObservedEvent {
 export type SessionEntry =
   /** `seenZxid` is the highest zxid that the client has received, which includes the responses that restored its watches. */
   | { readonly type: 'answer'; readonly request: RequestRecord; readonly answer: ObservedResponse; readonly seenZxid: number }
-  /** The response to an overtaken read, which the client did not deliver. The replica has still set its watch. */
-  | { readonly type: 'discarded'; readonly request: RequestRecord; readonly answer: ObservedResponse; readonly seenZxid: number }
   | ({ readonly type: 'event'; readonly watch: WatchName } & ObservedEvent)
   /** The session connected to a replica. */
   | { readonly type: 'started'; readonly replica: number; readonly generation: number; readonly zxid: number }

@@ -18,7 +18,6 @@ import {
 } from '@grove/wire';
 import { bodyOfBlock, levelOfBlock, type DurableBlock } from './environment/durable-log';
 import { textOf, type RequestRecord } from './history';
-import { LaterWrites, type ShownWrite } from './later-writes';
 
 type Entry = Parameters<BlockBodyVisitor['onEntry']>[1];
 type Origin = Parameters<BlockBodyVisitor['onEntry']>[0];
@@ -61,7 +60,6 @@ export interface ReplayResult {
   readonly reads: ReadonlyMap<RequestRecord, ReferenceAnswer>;
   /** The complete list of children at the response's zxid, for requests with pagination, data or Stat. */
   readonly listings: ReadonlyMap<RequestRecord, ReferenceListing>;
-  readonly shownWrites: readonly ShownWrite[];
   readonly lastZxid: number;
 }
 
@@ -94,7 +92,6 @@ export function replay(
   const readResults = new Map<RequestRecord, ReferenceAnswer>();
   const listings = new Map<RequestRecord, ReferenceListing>();
   const waiting = reads.filter((read) => read.answer !== null).sort((a, b) => (a.answer?.zxid ?? 0) - (b.answer?.zxid ?? 0));
-  const laterWrites = new LaterWrites(tree, waiting);
   let nextRead = 0;
   let stampMs = 0;
   let zxid = 0;
@@ -158,9 +155,7 @@ export function replay(
       firstUncheckedZxid: entry.firstUncheckedZxid ?? 0,
       caller: entry.caller,
     };
-    const response = laterWrites.around(entry.sessionId, entry.sequence === before + 1 ? entry.sequence : 0, zxid, () =>
-      tree.write(zxid, stampMs, request),
-    );
+    const response = tree.write(zxid, stampMs, request);
     if (authenticated !== undefined) noteIdentities(entry.sessionId);
     noteEnd(entry.sessionId, false);
     if (response === null) return;
@@ -261,7 +256,6 @@ export function replay(
     identities,
     reads: readResults,
     listings,
-    shownWrites: laterWrites.shown,
     lastZxid: zxid,
   };
 }

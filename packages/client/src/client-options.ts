@@ -209,7 +209,7 @@ export interface AddWatchOptions extends AbortOptions {
   readonly types?: readonly WatchEventType[];
   /**
    * Include the new data and Stat in events. An event that is replayed after a reconnect has `dataAbsent` set instead if the server no
-   * longer retains its data, or if the replay exceeds `--client-backlog-max-bytes` (16 MiB). Default: false.
+   * longer retains its data. Default: false.
    */
   readonly withData?: boolean;
   /** Include the previous data in events. Default: false. */

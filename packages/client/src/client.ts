@@ -53,7 +53,7 @@ const transientErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'OUTCOMEU
  * Operations can be pipelined: they take effect in call order, and each write is applied exactly once, even across reconnects. They reject
  * with a {@link GroveError}, or with a TypeError for an argument of the wrong type. Besides the errors listed for each method, any
  * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, a write with OUTCOMEUNKNOWN, and a
- * read that is followed by a related write with {@link ReadOvertakenError}. Every operation accepts a `signal`; see {@link AbortOptions}.
+ * read in rare cases with {@link ReadOvertakenError}. Every operation accepts a `signal`; see {@link AbortOptions}.
  */
 export class GroveClient implements AsyncDisposable {
   private readonly closeRequest: AbortController;

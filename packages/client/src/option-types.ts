@@ -40,7 +40,6 @@ export const connectTypes: TypesOf<ConnectOptions> = {
   signal,
   shuffleEndpoints: flag,
   allowReadOnly: flag,
-  strictReadOrder: flag,
   attemptTimeoutMs: number,
   backoffMsMin: number,
   backoffMsMax: number,

@@ -69,7 +69,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
   }
 
   private failed(response: Answer): void {
-    if (response.isOvertaken) {
+    if (response.code === ErrorCode.READOVERTAKEN) {
       this.reject(new ReadOvertakenError(this.path));
       return;
     }

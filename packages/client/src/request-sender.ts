@@ -76,7 +76,6 @@ export class RequestSender {
       const Request = signal ? AbortableRequest : PromisedRequest;
       const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
       request.isOrdered = this.isOrdered;
-      request.isStrict = this.core.isReadOrderStrict;
       const { chroot } = this.core;
       encodeOperationInto(chroot === null ? resolved : chroot.operationToServer<Operation>(resolved), request);
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);

@@ -1,3 +1,4 @@
+import type { PastZnode, ReadAtRequest } from '@grove/wire';
 import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor, ChangeColumns } from '@grove/tree';
@@ -398,6 +399,15 @@ export interface MissedEventsPort {
   read(listener: MissedEventsListener): MissedEventsRead;
 }
 
+/** The znodes of a past state, parents first. There are none if the root did not exist. */
+export type PastZnodes = readonly PastZnode[] | 'denied' | 'unavailable';
+
+/** Reads past states from the disk history. */
+export interface PastStatesPort {
+  /** Queues a read that is charged to `identity`. Returns a function that cancels it. `done` is called later, unless it is cancelled. */
+  read(request: ReadAtRequest, view: QueryView, identity: string, done: (znodes: PastZnodes) => void): () => void;
+}
+
 export interface EnginePorts {
   readonly clock: Clock;
   readonly random: Random;
@@ -417,6 +427,8 @@ export interface EnginePorts {
   readonly audit?: AuditLog;
   /** Lets watches resume from the disk history. If absent, a watch that has left the in-memory history fails with COMPACTED. */
   readonly missedEvents?: MissedEventsPort;
+  /** If absent, an overtaken read fails if its znodes have changed. */
+  readonly pastStates?: PastStatesPort;
   /** If absent, no history is kept on disk. */
   readonly history?: HistoryStore;
   /**

@@ -151,6 +151,9 @@ const (
 	// The write was not applied, because the session in its `lock_session_id` has ended. The locks that the caller held
 	// when it began the write are lost, and may have another holder. Acquire them again before you repeat the write.
 	ErrorCode_ERROR_CODE_LOCKEXPIRED ErrorCode = -1007
+	// A later write of the session was applied before this read was resent, and the replica cannot read the state from
+	// before that write. The session is intact. Read again for the current value.
+	ErrorCode_ERROR_CODE_READOVERTAKEN ErrorCode = -1008
 )
 
 // Enum value maps for ErrorCode.
@@ -191,6 +194,7 @@ var (
 		-1005: "ERROR_CODE_DATATOOLARGE",
 		-1006: "ERROR_CODE_WRONGCLUSTER",
 		-1007: "ERROR_CODE_LOCKEXPIRED",
+		-1008: "ERROR_CODE_READOVERTAKEN",
 	}
 	ErrorCode_value = map[string]int32{
 		"ERROR_CODE_UNSPECIFIED":                  0,
@@ -228,6 +232,7 @@ var (
 		"ERROR_CODE_DATATOOLARGE":                 -1005,
 		"ERROR_CODE_WRONGCLUSTER":                 -1006,
 		"ERROR_CODE_LOCKEXPIRED":                  -1007,
+		"ERROR_CODE_READOVERTAKEN":                -1008,
 	}
 )
 
@@ -5311,6 +5316,10 @@ type Request struct {
 	MinZxid int64 `protobuf:"varint,4,opt,name=min_zxid,json=minZxid,proto3" json:"min_zxid,omitempty"`
 	// For writes: as in CallOptions. Needed only if another session owns the client's locks.
 	LockSessionId int64 `protobuf:"varint,5,opt,name=lock_session_id,json=lockSessionId,proto3" json:"lock_session_id,omitempty"`
+	// For a read that is resent after a reconnect: the sequence number of the first write that was sent after it, or 0 if
+	// there is none. If that write was applied, the read takes effect as of the zxid just before it, or fails with
+	// READOVERTAKEN.
+	NextWriteSequence int64 `protobuf:"varint,6,opt,name=next_write_sequence,json=nextWriteSequence,proto3" json:"next_write_sequence,omitempty"`
 	// The operation. These field numbers are part of the log format and must never be reused.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -5407,6 +5416,13 @@ func (x *Request) GetMinZxid() int64 {
 func (x *Request) GetLockSessionId() int64 {
 	if x != nil {
 		return x.LockSessionId
+	}
+	return 0
+}
+
+func (x *Request) GetNextWriteSequence() int64 {
+	if x != nil {
+		return x.NextWriteSequence
 	}
 	return 0
 }
@@ -6380,8 +6396,10 @@ type SessionStarted struct {
 	ReadOnly bool `protobuf:"varint,8,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	// The maximum size of a SessionRequest on this stream, in bytes. A larger one ends the stream.
 	MaxFrameBytes int32 `protobuf:"varint,9,opt,name=max_frame_bytes,json=maxFrameBytes,proto3" json:"max_frame_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// True if the replica honours `next_write_sequence`. Versions up to 0.5.0 ignore that field.
+	OrdersResentReads bool `protobuf:"varint,10,opt,name=orders_resent_reads,json=ordersResentReads,proto3" json:"orders_resent_reads,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *SessionStarted) Reset() {
@@ -6477,6 +6495,13 @@ func (x *SessionStarted) GetMaxFrameBytes() int32 {
 	return 0
 }
 
+func (x *SessionStarted) GetOrdersResentReads() bool {
+	if x != nil {
+		return x.OrdersResentReads
+	}
+	return false
+}
+
 // Answer is the response to one request.
 type Answer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6491,6 +6516,9 @@ type Answer struct {
 	Message string `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
 	// For THROTTLEDOP: how long to wait before retrying, in milliseconds.
 	RetryAfterMs int32 `protobuf:"varint,5,opt,name=retry_after_ms,json=retryAfterMs,proto3" json:"retry_after_ms,omitempty"`
+	// For a request with `next_write_sequence` that sets a watch: the events that this watch has had since `zxid`. They
+	// are not for the session's other persistent watches. A one-shot watch that has such an event is no longer set.
+	MissedEvents []*WatchEvent `protobuf:"bytes,6,rep,name=missed_events,json=missedEvents,proto3" json:"missed_events,omitempty"`
 	// The result, if the request succeeded.
 	//
 	// Types that are valid to be assigned to Result:
@@ -6589,6 +6617,13 @@ func (x *Answer) GetRetryAfterMs() int32 {
 		return x.RetryAfterMs
 	}
 	return 0
+}
+
+func (x *Answer) GetMissedEvents() []*WatchEvent {
+	if x != nil {
+		return x.MissedEvents
+	}
+	return nil
 }
 
 func (x *Answer) GetResult() isAnswer_Result {
@@ -8494,13 +8529,14 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\fas_zookeeper\x18\t \x01(\bR\vasZookeeper\"\x14\n" +
 	"\x12SetWatchesResponse\"\x0e\n" +
 	"\fCloseRequest\"\x0f\n" +
-	"\rCloseResponse\"\xce\r\n" +
+	"\rCloseResponse\"\xfe\r\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x03R\bsequence\x127\n" +
 	"\vconsistency\x18\x03 \x01(\x0e2\x15.grove.v1.ConsistencyR\vconsistency\x12\x19\n" +
 	"\bmin_zxid\x18\x04 \x01(\x03R\aminZxid\x12&\n" +
-	"\x0flock_session_id\x18\x05 \x01(\x03R\rlockSessionId\x121\n" +
+	"\x0flock_session_id\x18\x05 \x01(\x03R\rlockSessionId\x12.\n" +
+	"\x13next_write_sequence\x18\x06 \x01(\x03R\x11nextWriteSequence\x121\n" +
 	"\x06create\x18\x10 \x01(\v2\x17.grove.v1.CreateRequestH\x00R\x06create\x121\n" +
 	"\x06delete\x18\x11 \x01(\v2\x17.grove.v1.DeleteRequestH\x00R\x06delete\x125\n" +
 	"\bset_data\x18\x12 \x01(\v2\x18.grove.v1.SetDataRequestH\x00R\asetData\x12.\n" +
@@ -8564,7 +8600,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x04pong\x18\x04 \x01(\v2\x0e.grove.v1.PongH\x00R\x04pong\x120\n" +
 	"\bbookmark\x18\x05 \x01(\v2\x12.grove.v1.BookmarkH\x00R\bbookmark\x12.\n" +
 	"\x05ended\x18\x06 \x01(\v2\x16.grove.v1.SessionEndedH\x00R\x05endedB\x06\n" +
-	"\x04item\"\xad\x02\n" +
+	"\x04item\"\xdd\x02\n" +
 	"\x0eSessionStarted\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x03R\tsessionId\x12%\n" +
@@ -8578,13 +8614,16 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x04zxid\x18\x06 \x01(\x03R\x04zxid\x12\x18\n" +
 	"\areplica\x18\a \x01(\x05R\areplica\x12\x1b\n" +
 	"\tread_only\x18\b \x01(\bR\breadOnly\x12&\n" +
-	"\x0fmax_frame_bytes\x18\t \x01(\x05R\rmaxFrameBytes\"\xc9\r\n" +
+	"\x0fmax_frame_bytes\x18\t \x01(\x05R\rmaxFrameBytes\x12.\n" +
+	"\x13orders_resent_reads\x18\n" +
+	" \x01(\bR\x11ordersResentReads\"\x84\x0e\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\x12'\n" +
 	"\x04code\x18\x03 \x01(\x0e2\x13.grove.v1.ErrorCodeR\x04code\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12$\n" +
-	"\x0eretry_after_ms\x18\x05 \x01(\x05R\fretryAfterMs\x122\n" +
+	"\x0eretry_after_ms\x18\x05 \x01(\x05R\fretryAfterMs\x129\n" +
+	"\rmissed_events\x18\x06 \x03(\v2\x14.grove.v1.WatchEventR\fmissedEvents\x122\n" +
 	"\x06create\x18\x10 \x01(\v2\x18.grove.v1.CreateResponseH\x00R\x06create\x122\n" +
 	"\x06delete\x18\x11 \x01(\v2\x18.grove.v1.DeleteResponseH\x00R\x06delete\x126\n" +
 	"\bset_data\x18\x12 \x01(\v2\x19.grove.v1.SetDataResponseH\x00R\asetData\x12/\n" +
@@ -8710,8 +8749,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x11max_pending_bytes\x18\x15 \x01(\x03R\x0fmaxPendingBytes\x12-\n" +
 	"\x13max_acl_bytes_asked\x18\x16 \x01(\x05R\x10maxAclBytesAsked\x12\x1d\n" +
 	"\n" +
-	"cluster_id\x18\x17 \x01(\tR\tclusterId*\xdc\n" +
-	"\n" +
+	"cluster_id\x18\x17 \x01(\tR\tclusterId*\x83\v\n" +
 	"\tErrorCode\x12\x1a\n" +
 	"\x16ERROR_CODE_UNSPECIFIED\x10\x00\x12,\n" +
 	"\x1fERROR_CODE_RUNTIMEINCONSISTENCY\x10\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01\x12)\n" +
@@ -8747,7 +8785,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x16ERROR_CODE_LISTTOOLONG\x10\x94\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12$\n" +
 	"\x17ERROR_CODE_DATATOOLARGE\x10\x93\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12$\n" +
 	"\x17ERROR_CODE_WRONGCLUSTER\x10\x92\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12#\n" +
-	"\x16ERROR_CODE_LOCKEXPIRED\x10\x91\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
+	"\x16ERROR_CODE_LOCKEXPIRED\x10\x91\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12%\n" +
+	"\x18ERROR_CODE_READOVERTAKEN\x10\x90\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
 	"\bNodeKind\x12\x19\n" +
 	"\x15NODE_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14NODE_KIND_PERSISTENT\x10\x01\x12\x17\n" +
@@ -9037,95 +9076,96 @@ var file_grove_v1_coordination_proto_depIdxs = []int32{
 	85,  // 115: grove.v1.Item.bookmark:type_name -> grove.v1.Bookmark
 	86,  // 116: grove.v1.Item.ended:type_name -> grove.v1.SessionEnded
 	0,   // 117: grove.v1.Answer.code:type_name -> grove.v1.ErrorCode
-	12,  // 118: grove.v1.Answer.create:type_name -> grove.v1.CreateResponse
-	14,  // 119: grove.v1.Answer.delete:type_name -> grove.v1.DeleteResponse
-	20,  // 120: grove.v1.Answer.set_data:type_name -> grove.v1.SetDataResponse
-	34,  // 121: grove.v1.Answer.multi:type_name -> grove.v1.MultiResponse
-	73,  // 122: grove.v1.Answer.close:type_name -> grove.v1.CloseResponse
-	38,  // 123: grove.v1.Answer.set_acl:type_name -> grove.v1.SetAclResponse
-	57,  // 124: grove.v1.Answer.set_quota:type_name -> grove.v1.SetQuotaResponse
-	59,  // 125: grove.v1.Answer.remove_quota:type_name -> grove.v1.RemoveQuotaResponse
-	52,  // 126: grove.v1.Answer.add_auth:type_name -> grove.v1.AddAuthResponse
-	22,  // 127: grove.v1.Answer.put:type_name -> grove.v1.PutResponse
-	40,  // 128: grove.v1.Answer.advance_sequence:type_name -> grove.v1.AdvanceSequenceResponse
-	16,  // 129: grove.v1.Answer.exists:type_name -> grove.v1.ExistsResponse
-	18,  // 130: grove.v1.Answer.get_data:type_name -> grove.v1.GetDataResponse
-	28,  // 131: grove.v1.Answer.get_children:type_name -> grove.v1.GetChildrenResponse
-	36,  // 132: grove.v1.Answer.sync:type_name -> grove.v1.SyncResponse
-	64,  // 133: grove.v1.Answer.add_watch:type_name -> grove.v1.AddWatchResponse
-	66,  // 134: grove.v1.Answer.remove_watches:type_name -> grove.v1.RemoveWatchesResponse
-	71,  // 135: grove.v1.Answer.set_watches:type_name -> grove.v1.SetWatchesResponse
-	42,  // 136: grove.v1.Answer.get_acl:type_name -> grove.v1.GetAclResponse
-	44,  // 137: grove.v1.Answer.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberResponse
-	46,  // 138: grove.v1.Answer.get_ephemerals:type_name -> grove.v1.GetEphemeralsResponse
-	50,  // 139: grove.v1.Answer.multi_read:type_name -> grove.v1.MultiReadResponse
-	68,  // 140: grove.v1.Answer.check_watches:type_name -> grove.v1.CheckWatchesResponse
-	54,  // 141: grove.v1.Answer.who_am_i:type_name -> grove.v1.WhoAmIResponse
-	62,  // 142: grove.v1.Answer.list_quotas:type_name -> grove.v1.ListQuotasResponse
-	25,  // 143: grove.v1.Answer.get_subtree:type_name -> grove.v1.GetSubtreeResponse
-	3,   // 144: grove.v1.WatchEvent.type:type_name -> grove.v1.EventType
-	9,   // 145: grove.v1.WatchEvent.stat:type_name -> grove.v1.Stat
-	0,   // 146: grove.v1.SessionEnded.code:type_name -> grove.v1.ErrorCode
-	3,   // 147: grove.v1.WatchRequest.types:type_name -> grove.v1.EventType
-	10,  // 148: grove.v1.WatchRequest.call:type_name -> grove.v1.CallOptions
-	83,  // 149: grove.v1.WatchResponse.events:type_name -> grove.v1.WatchEvent
-	78,  // 150: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
-	11,  // 151: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
-	13,  // 152: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
-	15,  // 153: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
-	17,  // 154: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
-	19,  // 155: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
-	21,  // 156: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
-	23,  // 157: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
-	26,  // 158: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
-	32,  // 159: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
-	35,  // 160: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
-	37,  // 161: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
-	39,  // 162: grove.v1.CoordinationService.AdvanceSequence:input_type -> grove.v1.AdvanceSequenceRequest
-	41,  // 163: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
-	43,  // 164: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
-	45,  // 165: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
-	48,  // 166: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
-	53,  // 167: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
-	56,  // 168: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
-	58,  // 169: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
-	60,  // 170: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
-	87,  // 171: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
-	89,  // 172: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
-	91,  // 173: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
-	93,  // 174: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
-	95,  // 175: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
-	79,  // 176: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
-	12,  // 177: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
-	14,  // 178: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
-	16,  // 179: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
-	18,  // 180: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
-	20,  // 181: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
-	22,  // 182: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
-	25,  // 183: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
-	28,  // 184: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
-	34,  // 185: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
-	36,  // 186: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
-	38,  // 187: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
-	40,  // 188: grove.v1.CoordinationService.AdvanceSequence:output_type -> grove.v1.AdvanceSequenceResponse
-	42,  // 189: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
-	44,  // 190: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
-	46,  // 191: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
-	50,  // 192: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
-	54,  // 193: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
-	57,  // 194: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
-	59,  // 195: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
-	62,  // 196: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
-	88,  // 197: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
-	90,  // 198: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
-	92,  // 199: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
-	94,  // 200: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
-	96,  // 201: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
-	176, // [176:202] is the sub-list for method output_type
-	150, // [150:176] is the sub-list for method input_type
-	150, // [150:150] is the sub-list for extension type_name
-	150, // [150:150] is the sub-list for extension extendee
-	0,   // [0:150] is the sub-list for field type_name
+	83,  // 118: grove.v1.Answer.missed_events:type_name -> grove.v1.WatchEvent
+	12,  // 119: grove.v1.Answer.create:type_name -> grove.v1.CreateResponse
+	14,  // 120: grove.v1.Answer.delete:type_name -> grove.v1.DeleteResponse
+	20,  // 121: grove.v1.Answer.set_data:type_name -> grove.v1.SetDataResponse
+	34,  // 122: grove.v1.Answer.multi:type_name -> grove.v1.MultiResponse
+	73,  // 123: grove.v1.Answer.close:type_name -> grove.v1.CloseResponse
+	38,  // 124: grove.v1.Answer.set_acl:type_name -> grove.v1.SetAclResponse
+	57,  // 125: grove.v1.Answer.set_quota:type_name -> grove.v1.SetQuotaResponse
+	59,  // 126: grove.v1.Answer.remove_quota:type_name -> grove.v1.RemoveQuotaResponse
+	52,  // 127: grove.v1.Answer.add_auth:type_name -> grove.v1.AddAuthResponse
+	22,  // 128: grove.v1.Answer.put:type_name -> grove.v1.PutResponse
+	40,  // 129: grove.v1.Answer.advance_sequence:type_name -> grove.v1.AdvanceSequenceResponse
+	16,  // 130: grove.v1.Answer.exists:type_name -> grove.v1.ExistsResponse
+	18,  // 131: grove.v1.Answer.get_data:type_name -> grove.v1.GetDataResponse
+	28,  // 132: grove.v1.Answer.get_children:type_name -> grove.v1.GetChildrenResponse
+	36,  // 133: grove.v1.Answer.sync:type_name -> grove.v1.SyncResponse
+	64,  // 134: grove.v1.Answer.add_watch:type_name -> grove.v1.AddWatchResponse
+	66,  // 135: grove.v1.Answer.remove_watches:type_name -> grove.v1.RemoveWatchesResponse
+	71,  // 136: grove.v1.Answer.set_watches:type_name -> grove.v1.SetWatchesResponse
+	42,  // 137: grove.v1.Answer.get_acl:type_name -> grove.v1.GetAclResponse
+	44,  // 138: grove.v1.Answer.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberResponse
+	46,  // 139: grove.v1.Answer.get_ephemerals:type_name -> grove.v1.GetEphemeralsResponse
+	50,  // 140: grove.v1.Answer.multi_read:type_name -> grove.v1.MultiReadResponse
+	68,  // 141: grove.v1.Answer.check_watches:type_name -> grove.v1.CheckWatchesResponse
+	54,  // 142: grove.v1.Answer.who_am_i:type_name -> grove.v1.WhoAmIResponse
+	62,  // 143: grove.v1.Answer.list_quotas:type_name -> grove.v1.ListQuotasResponse
+	25,  // 144: grove.v1.Answer.get_subtree:type_name -> grove.v1.GetSubtreeResponse
+	3,   // 145: grove.v1.WatchEvent.type:type_name -> grove.v1.EventType
+	9,   // 146: grove.v1.WatchEvent.stat:type_name -> grove.v1.Stat
+	0,   // 147: grove.v1.SessionEnded.code:type_name -> grove.v1.ErrorCode
+	3,   // 148: grove.v1.WatchRequest.types:type_name -> grove.v1.EventType
+	10,  // 149: grove.v1.WatchRequest.call:type_name -> grove.v1.CallOptions
+	83,  // 150: grove.v1.WatchResponse.events:type_name -> grove.v1.WatchEvent
+	78,  // 151: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
+	11,  // 152: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
+	13,  // 153: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
+	15,  // 154: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
+	17,  // 155: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
+	19,  // 156: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
+	21,  // 157: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
+	23,  // 158: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
+	26,  // 159: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
+	32,  // 160: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
+	35,  // 161: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
+	37,  // 162: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
+	39,  // 163: grove.v1.CoordinationService.AdvanceSequence:input_type -> grove.v1.AdvanceSequenceRequest
+	41,  // 164: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
+	43,  // 165: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
+	45,  // 166: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
+	48,  // 167: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
+	53,  // 168: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
+	56,  // 169: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
+	58,  // 170: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
+	60,  // 171: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
+	87,  // 172: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
+	89,  // 173: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
+	91,  // 174: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
+	93,  // 175: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
+	95,  // 176: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
+	79,  // 177: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
+	12,  // 178: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
+	14,  // 179: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
+	16,  // 180: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
+	18,  // 181: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
+	20,  // 182: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
+	22,  // 183: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
+	25,  // 184: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
+	28,  // 185: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
+	34,  // 186: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
+	36,  // 187: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
+	38,  // 188: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
+	40,  // 189: grove.v1.CoordinationService.AdvanceSequence:output_type -> grove.v1.AdvanceSequenceResponse
+	42,  // 190: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
+	44,  // 191: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
+	46,  // 192: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
+	50,  // 193: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
+	54,  // 194: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
+	57,  // 195: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
+	59,  // 196: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
+	62,  // 197: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
+	88,  // 198: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
+	90,  // 199: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
+	92,  // 200: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
+	94,  // 201: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
+	96,  // 202: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
+	177, // [177:203] is the sub-list for method output_type
+	151, // [151:177] is the sub-list for method input_type
+	151, // [151:151] is the sub-list for extension type_name
+	151, // [151:151] is the sub-list for extension extendee
+	0,   // [0:151] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_coordination_proto_init() }

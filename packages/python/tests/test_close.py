@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 
-from grovekeeper import Client, OutcomeUnknownError, ReadOvertakenError, aio, connect, op
+from grovekeeper import Client, OutcomeUnknownError, aio, connect, op
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -139,22 +139,6 @@ def test_a_resent_read_never_shows_a_later_write(client: Client, proxy: Proxy) -
         writes = calls.delete("/deleted"), calls.set("/changed", "new")
         later = calls.get("/changed")
         eventually(lambda: client.get("/changed").text == "new")
-        for read in (deleted, changed):
-            with pytest.raises(ReadOvertakenError, match="later write was already applied"):
-                read.result()
+        assert (deleted.result().text, changed.result().text) == ("old", "old")
         assert absent.result() is None
         assert (kept.result().text, writes[0].result(), later.result().text) == ("earlier", 1, "new")
-
-
-@pytest.mark.parametrize("is_strict", [False, True])
-def test_an_unrelated_write_fails_only_a_strict_read(client: Client, proxy: Proxy, is_strict: bool) -> None:
-    async def main() -> list[object]:
-        async with aio.connect(proxy.endpoint, strict_read_order=is_strict) as remote:
-            proxy.drop_responses()
-            client.set("/config", "new")
-            pipelined = remote.pipeline.get("/config")
-            calls = pipelined.result(), remote.get("/config"), remote.put("/heartbeat", "")
-            return list(await asyncio.gather(*calls, return_exceptions=True))
-
-    client.create("/config")
-    assert [isinstance(each, ReadOvertakenError) for each in asyncio.run(main())] == [True, is_strict, False]

@@ -232,13 +232,15 @@ async function readSubtree(client: GroveClient, path: string, znodes: CachedZnod
     throw error;
   }
   while (parents.length > 0) {
-    const found = await Promise.all(parents.splice(0, CONCURRENT_LISTINGS_MAX).map((parent) => readChildren(client, parent, znodes)));
+    const found = await Promise.all(
+      parents.splice(0, CONCURRENT_LISTINGS_MAX).map((parent) => readChildren(client, parent, parent === path, znodes)),
+    );
     parents.push(...found.flat());
   }
 }
 
 /** Caches the children of `parent` and returns the paths of those that have children of their own. */
-async function readChildren(client: GroveClient, parent: string, znodes: CachedZnodes): Promise<string[]> {
+async function readChildren(client: GroveClient, parent: string, isRoot: boolean, znodes: CachedZnodes): Promise<string[]> {
   const parents: string[] = [];
   try {
     for await (const { name, data, stat } of client.children(parent, { withData: true })) {
@@ -249,7 +251,8 @@ async function readChildren(client: GroveClient, parent: string, znodes: CachedZ
       if (stat.numChildren > 0) parents.push(path);
     }
   } catch (error) {
-    if (!hasCode(error, ErrorCode.NONODE, ErrorCode.NOAUTH)) throw error;
+    // If the root has become unreadable since it was read, the load must fail. Otherwise all its descendants would appear as deleted.
+    if (!hasCode(error, ErrorCode.NONODE) && (isRoot || !hasCode(error, ErrorCode.NOAUTH))) throw error;
   }
   return parents;
 }

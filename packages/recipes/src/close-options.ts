@@ -3,11 +3,11 @@ import { checkOptions, optionTypes } from '@grove/client';
 /** Options for {@link Recipes.close}. */
 export interface RecipesCloseOptions {
   /**
-   * Before closing the session, wait up to this many milliseconds for the locks, permits, leaderships and queue items that are held to be
+   * Before aborting the holders' signals, wait up to this many milliseconds for the locks, permits, leaderships and queue items that are held to be
    * released. Calls that wait for one of those reject immediately. Default: 0.
    */
   readonly waitForHoldersMs?: number;
-  /** Stops waiting for holders, and for the calls of queues, counters and barriers. The session is still closed. */
+  /** Stops waiting for holders, and for the calls of queues, counters and barriers. The session is still closed, after the holders' functions have ended. */
   readonly signal?: AbortSignal;
 }
 

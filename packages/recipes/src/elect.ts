@@ -31,7 +31,7 @@ export async function elect<T>(
     const recall = (): void => leadership.recall();
     options.signal?.addEventListener('abort', recall, { once: true });
     try {
-      const result = await lead(leadership);
+      const result = await leadership.run(() => lead(leadership));
       if (leadership.isHeld) return result;
     } catch (error) {
       // Rethrow the error only if this process is still the leader. An error thrown after leadership was lost is assumed to be caused by

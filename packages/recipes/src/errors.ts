@@ -67,8 +67,8 @@ export function closedError(): GroveError {
 }
 
 /** Returns the error for a hold whose session is closing or has ended. */
-export function sessionOverError(path: string, client: GroveClient): HoldLostError {
-  if (client.closing.aborted) return new HoldLostError(path, 'session over', `${CLIENT_CLOSED}, so another client may hold the lock`);
+export function sessionOverError(path: string, client: GroveClient, isClosing = client.closing.aborted): HoldLostError {
+  if (isClosing) return new HoldLostError(path, 'session over', `${CLIENT_CLOSED}, so another client may hold the lock`);
   if (client.state !== 'AUTH_FAILED') return new HoldLostError(path, 'session over');
   return new HoldLostError(path, 'session over', "the session's credentials are no longer valid, so another client may hold the lock");
 }

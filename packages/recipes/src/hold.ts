@@ -49,9 +49,11 @@ export class Hold implements AsyncDisposable {
     const check = (): void => this.checkSession();
     const removeStateListener = client.onState(check);
     client.closing.addEventListener('abort', check);
+    sessions.recalling.addEventListener('abort', check);
     this.stopListening = () => {
       removeStateListener();
       client.closing.removeEventListener('abort', check);
+      sessions.recalling.removeEventListener('abort', check);
     };
     this.checkSession();
     void this.watchDeletion();
@@ -71,6 +73,14 @@ export class Hold implements AsyncDisposable {
     this.lose('released');
     this.removal ??= remove(this.sessions, this.client, this.znode).finally(this.stopCounting);
     return boundedWait(this.path, options, this.removal);
+  }
+
+  /**
+   * Runs the holder's work. `Recipes.close` keeps the session, and so the lock, until the work has ended.
+   * @internal
+   */
+  run<T>(work: () => Promise<T> | T): Promise<T> {
+    return this.sessions.tasks.track(new Promise<T>((resolve) => resolve(work())));
   }
 
   /**
@@ -112,15 +122,21 @@ export class Hold implements AsyncDisposable {
     const { state } = this.client;
     // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before the client
     // receives the response to its close request.
-    if (isSessionEnded(state) || this.client.closing.aborted) this.lose('session over');
+    if (isSessionEnded(state) || this.isClosing) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
+  }
+
+  private get isClosing(): boolean {
+    return this.client.closing.aborted || this.sessions.recalling.aborted;
   }
 
   private lose(reason: LossReason): void {
     if (this.isLost) return;
     this.isLost = true;
     this.stopListening();
-    this.controller.abort(reason === 'session over' ? sessionOverError(this.path, this.client) : new HoldLostError(this.path, reason));
+    this.controller.abort(
+      reason === 'session over' ? sessionOverError(this.path, this.client, this.isClosing) : new HoldLostError(this.path, reason),
+    );
   }
 
   /** Detects deletion of the lock node by an operator or another client while the session is alive. */
@@ -144,7 +160,7 @@ export class Hold implements AsyncDisposable {
 export async function withHold<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
   const hold = await acquired;
   try {
-    const result = await work(hold);
+    const result = await hold.run(() => work(hold));
     hold.signal.throwIfAborted();
     return result;
   } finally {

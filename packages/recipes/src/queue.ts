@@ -142,7 +142,7 @@ export class Queue {
       const { client, hold, attempts } = claim;
       let result: T;
       try {
-        result = await work(new TakenItem(data, hold, attempts.count));
+        result = await hold.run(() => work(new TakenItem(data, hold, attempts.count)));
         hold.signal.throwIfAborted();
       } catch (error) {
         const released = claim.backOff(backoffMs(attempts.count, options)).then(() => claim.release());

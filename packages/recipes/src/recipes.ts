@@ -70,10 +70,11 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Waits for the pending writes of the client, queues, counters and barriers. Then closes the session, which releases all locks, permits
-   * and leaderships and removes all service registrations. By default, it does not wait for running
-   * holders; set `waitForHoldersMs` to let them finish first. If the cluster is unreachable, resolves after a
-   * further 5 s; the cluster then releases everything when the session expires.
+   * Aborts the signals of all holders, and waits for their functions and for the pending writes of the client, queues, counters and
+   * barriers. Then closes the session, which releases all locks, permits and leaderships and removes all service registrations.
+   *
+   * If a function is still running after 5 s, `close` resolves, and the session is closed after the function has ended. If the cluster is
+   * unreachable, `close` resolves after a further 5 s; the cluster then releases everything when the session expires.
    */
   async close(options?: RecipesCloseOptions): Promise<void> {
     await this.sessions.close(checkedCloseOptions(options));

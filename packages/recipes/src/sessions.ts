@@ -4,8 +4,8 @@ import type { Acl, GroveClient, SessionState, StateListener } from '@grove/clien
 import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';
+import { OpenCalls } from './open-calls';
 import { OpenHolds } from './open-holds';
-import { OpenWrites } from './open-writes';
 
 /**
  * The I/O dependencies of {@link Sessions}. The simulator provides its own implementation.
@@ -30,8 +30,8 @@ export type RecipeEvent =
   /** A registration, cache or waiting call could not be restored, and tries again. `path` is `/` if the session could not be replaced. */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
-/** `close` waits for writing calls until none has ended for this long. */
-const WRITES_IDLE_MS = 5_000;
+/** `close` waits for writing calls and for holders' tasks until none has ended for this long. */
+const IDLE_MS = 5_000;
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
 /** The delay before a recipe repeats something that the cluster has refused. */
@@ -58,7 +58,13 @@ export class Sessions {
   /** A signal that is aborted when `close` is called. It ends the waits for locks and queue items. */
   readonly draining: AbortSignal = this.closeRequest.signal;
   readonly holds = new OpenHolds();
-  readonly writes = new OpenWrites();
+  /** The calls that take several requests to write, such as `Queue.put`. */
+  readonly writes = new OpenCalls();
+  /** The functions that run under a lock, permit, leadership or queue claim. */
+  readonly tasks = new OpenCalls();
+  private readonly recall = new AbortController();
+  /** A signal that is aborted when `close` tells the holders to stop. */
+  readonly recalling: AbortSignal = this.recall.signal;
   /** A signal that is aborted when `close` has stopped waiting for holders. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly listeners = new Set<(event: RecipeEvent) => void>();
@@ -71,7 +77,7 @@ export class Sessions {
     /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
     readonly acl?: readonly Acl[],
   ) {
-    setMaxListeners(0, this.closed, this.draining);
+    setMaxListeners(0, this.closed, this.draining, this.recalling);
     this.reportedState = current.state;
     this.follow(current);
   }
@@ -125,7 +131,16 @@ export class Sessions {
   async close({ waitForHoldersMs = 0, signal }: RecipesCloseOptions = {}): Promise<void> {
     this.closeRequest.abort(closedError());
     if (waitForHoldersMs > 0 && signal?.aborted !== true) await this.untilReleased(waitForHoldersMs, signal);
-    const isStalled = !this.writes.isEmpty && !(await this.untilWritten(signal));
+    this.recall.abort();
+    // Closing the session admits the next holders, so it must wait for the tasks however long they take. The caller need not, and may be
+    // such a task itself.
+    if (!this.tasks.isEmpty) await this.untilFinished(this.tasks, signal);
+    if (this.tasks.isEmpty) await this.closeSession(signal);
+    else void this.tasks.ended().then(() => this.closeSession(signal));
+  }
+
+  private async closeSession(signal: AbortSignal | undefined): Promise<void> {
+    const isStalled = !this.writes.isEmpty && !(await this.untilFinished(this.writes, signal));
     this.isClosed = true;
     this.closing.abort(closedError());
     // Do not wait a second time for a cluster that is unreachable.
@@ -172,9 +187,9 @@ export class Sessions {
     }
   }
 
-  /** Waits for the calls that are writing. Returns false if they have stalled. */
-  private async untilWritten(signal = new AbortController().signal): Promise<boolean> {
-    const finished = this.writes.finished((stop) => this.ports.sleep(WRITES_IDLE_MS, stop));
+  /** Waits for running calls. Returns false if they have stalled. */
+  private async untilFinished(calls: OpenCalls, signal = new AbortController().signal): Promise<boolean> {
+    const finished = calls.finished((stop) => this.ports.sleep(IDLE_MS, stop));
     return abortable(signal, finished).catch(() => true);
   }
 

@@ -434,6 +434,12 @@ export class Tree {
     return this.state.sessions.get(id);
   }
 
+  /** Returns the response to a session's write until the client acknowledges it, or null. The view is valid until the next `apply`. */
+  storedAnswer(sessionId: number, sequence: number): Uint8Array | null {
+    const answers = this.state.sessions.get(sessionId)?.answers;
+    return answers?.find(sequence) === true ? answers.foundBytes : null;
+  }
+
   /** Returns true if the session exists and has this secret hash. */
   sessionSecretMatches(id: number, secretHash: Uint8Array): boolean {
     const session = this.state.sessions.get(id);

@@ -43,7 +43,7 @@ export { decodeOperation } from './client/operation-reader';
 export { decodeAppend, decodeSnapshot, encodeAppend, encodeSnapshot } from './peer/peer-bulk';
 export { decodeControl, encodeControl } from './peer/peer-control';
 export * from './peer/peer-message';
-export { decodeResult, encodeAnswer, operationTypeOf } from './client/result';
+export { decodeResult, encodeAnswer, newAnswerView, operationTypeOf, readAnswer } from './client/result';
 export type { AnswerView, Child, GetChildrenResult, MultiPartResult, MultiPartSuccess, MultiReadPartResult } from './client/result';
 export type { GetSubtreeResult, OperationResult, ReadPartSuccess, ResultOf, SubtreeNode } from './client/result';
 export type { Quota, QuotaUse } from './client/quota';
@@ -71,7 +71,15 @@ export { pooledCopy } from './encoding/pooled-copy';
 export { cleanSetting } from './encoding/setting-text';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';
 export { WatchEventTypeNumber, decodeWatchResponse, encodeWatchResponse, writeWatchEvent } from './client/watch';
-export type { EncodedEventDetails, EventDetails, WatchEvent, WatchEventType, WatchRequest, WatchResponse } from './client/watch';
+export type {
+  DecodedEvent,
+  EncodedEventDetails,
+  EventDetails,
+  WatchEvent,
+  WatchEventType,
+  WatchRequest,
+  WatchResponse,
+} from './client/watch';
 export { END_OF_ZXID, decodeCursor, encodeCursor } from './client/watch-cursor';
 export { WatcherTypeNumber } from './client/watch-operations';
 export type { AddWatchOperation, SetWatchesOperation, WatchMode, WatcherType } from './client/watch-operations';

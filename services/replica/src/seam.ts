@@ -31,7 +31,7 @@ export interface Servers {
   readonly peers: PeerServer;
 }
 
-export type FeaturePorts = Pick<EnginePorts, 'history' | 'missedEvents'>;
+export type FeaturePorts = Pick<EnginePorts, 'history' | 'missedEvents' | 'pastStates'>;
 
 /** Listening ports by name, for the `listening` log line. A port is null if it is disabled. */
 export type ListeningPorts = Readonly<Record<string, number | null>>;

@@ -6,10 +6,14 @@ import { TypeScriptApi } from './typescript-api';
 
 jest.setTimeout(300_000);
 
+/** The members that were removed on purpose. Each has an upgrade step in docs/releases.md. */
+const REMOVED = [/strictReadOrder/, /strict_read_order/];
+
 function recordedApi(language: string): string[] {
   return readFileSync(recordedFile(LATEST_COMMIT, `api-${language}.txt`), 'utf8')
     .trimEnd()
-    .split('\n');
+    .split('\n')
+    .filter((member) => !REMOVED.some((pattern) => pattern.test(member)));
 }
 
 describe('the TypeScript packages', () => {

@@ -127,6 +127,20 @@ describe('locks', () => {
     expect([String(hold.signal.reason), await lockNodes('/stuck')]).toEqual([expect.stringContaining('the client was closed'), 0]);
   });
 
+  test('P12: close keeps the leadership until the task has ended, even after it has stopped waiting', async () => {
+    const grove = await connectRecipes({ endpoints });
+    const finish = new AbortController();
+    const signals: AbortSignal[] = [];
+    const leader = failureOf(grove.elect('/slow-leader', ({ signal }) => (signals.push(signal), once(finish.signal, 'abort'))));
+    await until('the task runs', 10_000, () => signals.length > 0);
+    await grove.close();
+    expect([signals[0]?.aborted, await lockNodes('/slow-leader')]).toEqual([true, 1]);
+    finish.abort();
+    expect(await leader).toContain('the client was closed');
+    await until('the session is closed', 10_000, () => grove.state === 'CLOSED');
+    expect(await lockNodes('/slow-leader')).toBe(0);
+  });
+
   test('a full quota fails the call and leaves no lock node', async () => {
     await using grove = await connectRecipes({ endpoints });
     await client.create('/full', '');

@@ -68,6 +68,21 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(cache.get()?.text).toBe('new');
   });
 
+  test('a cache whose root becomes unreadable keeps its content, reports no deletion, and reports the error', async () => {
+    const path = `/${name}-root`;
+    await admin.create(`${path}/child`, 'kept', { parents: true });
+    await grove.client.sync();
+    await using cache = await grove.cache(path);
+    const changes: unknown[] = [];
+    const errors: string[] = [];
+    cache.onChange((change) => changes.push(change));
+    const stop = grove.onEvent((event) => event.type === 'failed' && event.path === path && errors.push(String(event.error)));
+    await revoke(path);
+    await eventually(() => errors.length > 0);
+    stop();
+    expect([errors[0], cache.get(`${path}/child`)?.text, changes]).toEqual([expect.stringContaining('NOAUTH'), 'kept', []]);
+  });
+
   test('a cache drops a child that it may no longer read, restores it when access returns, and reports later changes once', async () => {
     const path = `/${name}-tree/child`;
     await admin.create(path, 'old', { parents: true });

@@ -40,12 +40,19 @@ export class SessionWatches {
     private readonly user: WatchOwner,
   ) {
     const registry = core.watches;
-    const take = registry.take.bind(registry);
-    registry.take = (event) => {
-      const found = take(event);
+    const takeOneShot = registry.takeOneShot.bind(registry);
+    const targetsOf = registry.targetsOf.bind(registry);
+    let firedCount = 0;
+    registry.takeOneShot = (event) => {
+      const fired = takeOneShot(event);
+      firedCount = fired.length;
+      return fired;
+    };
+    registry.targetsOf = (event) => {
+      const found = targetsOf(event);
       // An event without listeners is an error only if the path is not watched. If the path is watched, the event may be a duplicate: a
       // persistent watch that was restored after a reconnect can receive duplicates, and the registry returns no listeners for them.
-      if (found.length === 0 && !this.isWatched(event)) {
+      if (firedCount + found.length === 0 && !this.isWatched(event)) {
         user.report(`session ${core.id} received ${event.type} ${event.path} at zxid ${event.zxid} without a matching watch`);
       }
       return found;

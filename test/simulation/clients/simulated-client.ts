@@ -384,11 +384,6 @@ export class SimulatedClient implements EventOwner {
         if (response.code === 0) succeeded?.();
       },
     );
-    request.discarded = ({ code, zxid }) => {
-      const answer = { zxid, code, result: null, atMs: this.queue.nowMs };
-      clientSession.record?.entries.push({ type: 'discarded', request: record, answer, seenZxid: clientSession.core.lastZxidSeen });
-      clientSession.watches.onAnswer(operation, code);
-    };
     clientSession.core.request(request);
   }
 
@@ -406,7 +401,7 @@ export class SimulatedClient implements EventOwner {
       this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
       return;
     }
-    if (response.isOvertaken) {
+    if (code === ErrorCode.READOVERTAKEN) {
       record.abandoned = true;
       return;
     }
@@ -425,7 +420,6 @@ export class SimulatedClient implements EventOwner {
     if (clientSession.isReadOnly) this.history.readOnlyReads++;
     record.sessionId = clientSession.core.id;
     if (record.isWrite) record.sequence = ++clientSession.writesAnswered;
-    else record.precedingWrites = clientSession.writesAnswered;
     const seen = { zxid, code, result: response.result(), atMs: this.queue.nowMs };
     this.history.answered(record, seen);
     clientSession.record?.entries.push({ type: 'answer', request: record, answer: seen, seenZxid: clientSession.core.lastZxidSeen });

@@ -1,34 +1,26 @@
 import type { History, RequestRecord } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
-import { describe } from './acknowledged-writes';
 
 /** Name prefix of the clients that make unary calls. */
 const UNARY_CALLER = 'u';
 
 /**
- * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), no read shows a later write, and no write
- * follows the end of the session.
+ * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), and no write follows the end of the session.
+ * A read is therefore answered from a state before the session's next write, even if it is resent.
  */
 export function checkSessionOrder(history: History, replayed: ReplayResult, report: Report): void {
-  for (const { read, writeZxid } of replayed.shownWrites.slice(0, 1)) {
-    report('session order', `session ${read.sessionId}: a read (${describe(read)}) shows the session's later write at zxid ${writeZxid}`);
-  }
   for (const { id, entries } of history.sessions) {
     let zxid = 0;
     let writeZxid = 0;
-    let startZxid = 0;
     const endZxid = replayed.sessionEnds.get(id)?.zxid ?? Infinity;
     for (const entry of entries) {
-      if (entry.type === 'started') startZxid = entry.zxid;
       if (entry.type !== 'answer') continue;
       const { isWrite } = entry.request;
       const { answer } = entry;
-      // A resent write that was applied before this connection started keeps its zxid, so the reads before it can have a higher one.
-      const isRepeat = isWrite && answer.zxid <= startZxid;
       if (isWrite && answer.zxid <= writeZxid) {
         report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a write at zxid ${writeZxid}`);
-      } else if (answer.zxid < zxid + Number(isWrite) && !isRepeat) {
+      } else if (answer.zxid < zxid + Number(isWrite)) {
         report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${zxid}`);
       } else if (isWrite && answer.zxid > endZxid) {
         report('session order', `session ${id} ended at zxid ${endZxid} but wrote at zxid ${answer.zxid}`);

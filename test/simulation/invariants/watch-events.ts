@@ -100,7 +100,7 @@ function checkPersistent(session: SessionRecord, watch: 'recursive' | 'persisten
 }
 
 /** Whether this response confirms the removal of the watch. */
-function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' | 'discarded' }>, watch: WatchName, path: string): boolean {
+function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>, watch: WatchName, path: string): boolean {
   const { operation } = request;
   if (operation.type !== 'removeWatches' || operation.path !== path || answer.code !== 0) return false;
   return KINDS_OF[operation.watcherType ?? 'any'].includes(watch);
@@ -163,7 +163,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
 }
 
 function arm(
-  entry: Extract<SessionEntry, { type: 'answer' | 'discarded' }>,
+  entry: Extract<SessionEntry, { type: 'answer' }>,
   armed: Map<string, OneShotWatch>,
   changes: readonly ReferenceChange[],
 ): void {
@@ -174,8 +174,9 @@ function arm(
   if (watch === null) return;
   const { path } = operation;
   const key = `${watch} ${path}`;
-  if (!armed.has(key))
-    armed.set(key, { watch, path, zxid, due: firstEvent(watch, path, zxid, changes), isMoved: false, isRestoring: false });
+  // An overtaken read sets its watch as of an earlier zxid, like a restored watch.
+  const isMoved = zxid < entry.seenZxid;
+  if (!armed.has(key)) armed.set(key, { watch, path, zxid, due: firstEvent(watch, path, zxid, changes), isMoved, isRestoring: false });
 }
 
 /**

@@ -32,7 +32,7 @@ function checkSession(session: SessionRecord): string | null {
       watches.delete(`${entry.watch} ${entry.watch === 'recursive' ? RECURSIVE_WATCH_ROOT : PERSISTENT_WATCH_ROOT}`);
     if (entry.type === 'event' && entry.watch !== 'recursive' && entry.watch !== 'persistent')
       watches.delete(`${entry.watch} ${entry.path}`);
-    if (entry.type !== 'answer' && entry.type !== 'discarded') continue;
+    if (entry.type !== 'answer') continue;
     const { operation } = entry.request;
     const { code, zxid } = entry.answer;
     if (operation.type === 'addWatch') {

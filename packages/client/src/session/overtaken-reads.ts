@@ -1,123 +1,83 @@
-import { decodeOperation } from '@grove/wire';
-import type { Operation, OperationResult, OperationType, ReadPart, SessionStarted, Stat } from '@grove/wire';
-import type { Chroot } from './chroot';
-import type { Answer, PendingRequest } from './pending-requests';
-import { effectsOf, overlap, prefixOf } from './write-effects';
-import type { WriteEffect } from './write-effects';
+import type { OperationType, SessionStarted } from '@grove/wire';
+import type { PendingRequest } from './pending-requests';
+import type { PersistentTarget, SessionWatchEvent, WatchListener } from './watch-registry';
 
 /** The requests that return nothing of the tree, and so cannot show a later write. */
-const STATELESS: ReadonlySet<OperationType> = new Set(['sync', 'addWatch', 'removeWatches', 'checkWatches', 'setWatches', 'whoAmI']);
+const STATELESS: ReadonlySet<OperationType> = new Set(['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI']);
 
-/** The znodes below this path report quota usage, which any write can change without setting their zxids. */
-const QUOTA_PREFIX = '/zookeeper/quota/';
-
-interface OvertakenRead {
-  /** A zxid that is known to precede the later writes. */
-  readonly precedingZxid: number;
-  /** The number of leading entries of `effects` that belong to later writes. */
-  readonly effectCount: number;
+export interface DelayedEvent {
+  readonly event: SessionWatchEvent;
+  /** The event precedes every response at or after this zxid. A one-shot event has no data, and is due at once. */
+  readonly dueZxid: number;
+  readonly oneShot: WatchListener[];
+  readonly targets: readonly PersistentTarget[];
 }
 
 /**
- * Keeps a read that is resent after a reconnect from returning the effect of a later write of its session (P2). The replica cannot read
- * the earlier state again. A result is therefore usable if its Stats prove that nothing has changed since before that write, or if no
- * such write can have changed it. A strict read with Stats always needs the proof, because another client may have reacted to the write.
+ * The client's part in keeping a resent read from showing a later write (P2). The replica answers such a read as of its original position,
+ * but only after it has replayed the missed watch events. Events for persistent watches are therefore delayed, so that the application
+ * receives events and responses in zxid order (P4, P6).
  */
 export class OvertakenReads {
-  private reads = new Map<PendingRequest, OvertakenRead>();
-  /** The effects of the outstanding writes that may have been applied, latest write first. The paths are the cluster's. */
-  private effects: WriteEffect[] = [];
-  /** The zxid of the latest write that was answered while there were overtaken reads. It precedes those that are still outstanding. */
-  private answeredWriteZxid = 0;
+  /** The last outstanding read that may be answered as of an earlier zxid. */
+  private last: PendingRequest | null = null;
+  private started: SessionStarted | null = null;
+  /** The delayed events from `head` on, in the order of `dueZxid`. */
+  private events: DelayedEvent[] = [];
+  private head = 0;
 
-  get isEmpty(): boolean {
-    return this.reads.size === 0;
-  }
-
-  /** Finds the overtaken reads among the outstanding requests. `seenZxid` is the highest zxid from before this connection. */
-  onStarted(outstanding: readonly PendingRequest[], started: SessionStarted, seenZxid: number): void {
-    const earlier = this.reads;
-    this.reads = new Map();
-    this.effects = [];
-    let isApplied = false;
-    let mayBeApplied = false;
+  /** Marks each outstanding read with the next write that has been sent. */
+  onStarted(outstanding: readonly PendingRequest[], started: SessionStarted): void {
+    this.started = started;
+    this.last = null;
+    let nextWrite = 0;
     for (const request of [...outstanding].reverse()) {
-      if (request.sequence !== 0) {
-        isApplied ||= request.sequence <= started.lastSequence;
-        // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
-        mayBeApplied = isApplied || started.readOnly;
-        if (mayBeApplied) for (const effect of effectsOf(operationOf(request))) this.effects.push(effect);
-      } else if (mayBeApplied && !request.isWrite && request.isOrdered && !STATELESS.has(request.type)) {
-        // For a read that was already overtaken, `seenZxid` includes states from after the write.
-        const precedingZxid = isApplied ? (earlier.get(request)?.precedingZxid ?? seenZxid) : started.zxid;
-        this.reads.set(request, { precedingZxid, effectCount: this.effects.length });
-      }
+      if (request.isWrite) nextWrite = request.sequence || nextWrite;
+      // An unordered read needs its position only to keep a later ordered read from returning an older state.
+      else request.nextWriteSequence = request.isOrdered || this.last !== null ? nextWrite : 0;
+      if (this.last === null && this.isOvertaken(request) && !request.isWithdrawn()) this.last = request;
     }
   }
 
-  /** Returns false if the response may show a later write. Must be called for every response, in order, unless `isEmpty`. */
-  accepts(request: PendingRequest, response: Answer, chroot: Chroot | null): boolean {
-    const read = this.reads.get(request);
-    if (read === undefined) {
-      if (request.sequence !== 0) this.answeredWriteZxid = Math.max(this.answeredWriteZxid, response.zxid);
-      return true;
-    }
-    this.reads.delete(request);
-    const zxid = Math.max(read.precedingZxid, this.answeredWriteZxid);
-    if (response.zxid <= zxid) return true;
-    const effects = this.effects.slice(0, read.effectCount);
-    const isUsable = (operation: Operation | ReadPart | null, result: OperationResult | null): boolean => {
-      if (operation?.type === 'multiRead') {
-        return operation.parts.every((part, at) =>
-          isUsable(part, result?.type === 'multiRead' ? (result.results[at]?.result ?? null) : null),
-        );
-      }
-      if (operation?.type === 'getEphemerals')
-        return !effects.some((each) => each.createsOrDeletes && overlap(each.prefix, operation.prefix));
-      if (operation === null || !('path' in operation)) return false;
-      const prefix = prefixOf(operation.path);
-      if (prefix !== '/' && overlap(prefix, QUOTA_PREFIX)) return false;
-      // A quota on an ancestor also counts the znodes outside the path that was read.
-      const quotas = result?.type === 'listQuotas' ? result.quotas : [];
-      const prefixes = [prefix, ...quotas.map(({ path }) => prefixOf(chroot?.toServer(path) ?? path))];
-      const related = effects.filter((effect) =>
-        effect.kind === 'data' && readsOneZnode(operation.type, result)
-          ? effect.prefix === prefix
-          : prefixes.some((each) => overlap(each, effect.prefix)),
-      );
-      if (related.length === 0 && !request.isStrict) return true;
-      const stats = statsOf(result);
-      if (stats.some((stat) => stat !== null && (stat.mzxid > zxid || stat.pzxid > zxid))) return false;
-      // A later page of a subtree lacks the parents whose Stats would show a deletion.
-      const isDated = !stats.includes(null) && !(operation.type === 'getSubtree' && operation.pageToken !== undefined);
-      return !related.some((effect) => effect.kind === 'undated' || !isDated);
-    };
-    return isUsable(operationOf(request), response.code === 0 ? response.result() : null);
+  /** True if new events must be passed to `delay`. */
+  get delaysEvents(): boolean {
+    return this.last !== null || this.head < this.events.length;
   }
-}
 
-function operationOf({ buffer, start, end }: PendingRequest): Operation | null {
-  return decodeOperation(buffer, start, end);
-}
+  /** Returns true if the response to a request may show a later write, because the replica is too old to prevent that. */
+  isUnreliable(request: PendingRequest): boolean {
+    return this.isOvertaken(request) && this.started?.ordersResentReads !== true && request.isOrdered && !STATELESS.has(request.type);
+  }
 
-/** Returns true if the result has the data and the Stat of no other znode than the one that is read. */
-function readsOneZnode(type: OperationType, result: OperationResult | null): boolean {
-  if (result?.type === 'getChildren') return (result.entries ?? []).length === 0;
-  return type === 'exists' || type === 'getData' || type === 'getAcl' || type === 'getChildren';
-}
+  /** Must be called for every response. */
+  onAnswered(request: PendingRequest): void {
+    // `last` may have been withdrawn, but the write after it never is.
+    if (request === this.last || request.sequence >= (this.last?.nextWriteSequence ?? Infinity)) this.last = null;
+  }
 
-/** Returns the Stats that cover everything in a result. Null stands for a part that has none. */
-function statsOf(result: OperationResult | null): readonly (Stat | null)[] {
-  switch (result?.type) {
-    case 'exists':
-    case 'getData':
-    case 'getAcl':
-      return [result.stat];
-    case 'getChildren':
-      return [result.stat, ...(result.entries ?? []).map(({ stat }) => stat)];
-    case 'getSubtree':
-      return result.nodes.length === 0 ? [null] : result.nodes.map(({ stat }) => stat);
-    default:
-      return [null];
+  delay(delayed: DelayedEvent): void {
+    let at = this.events.length;
+    while (at > this.head && (this.events[at - 1]?.dueZxid ?? 0) > delayed.dueZxid) at -= 1;
+    this.events.splice(at, 0, delayed);
+  }
+
+  /** Returns the next event that is due before a response at `zxid`. */
+  nextEvent(zxid: number): DelayedEvent | undefined {
+    const next = this.events[this.head];
+    return next !== undefined && (this.last === null || next.dueZxid <= zxid) ? next : undefined;
+  }
+
+  /** Removes the event that `nextEvent` has returned. */
+  shiftEvent(): void {
+    this.head += 1;
+    if (this.head < this.events.length) return;
+    this.events = [];
+    this.head = 0;
+  }
+
+  private isOvertaken({ nextWriteSequence }: PendingRequest): boolean {
+    const { started } = this;
+    // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
+    return nextWriteSequence !== 0 && started !== null && (started.readOnly || nextWriteSequence <= started.lastSequence);
   }
 }

@@ -3,7 +3,6 @@ import type { AnswerView, OperationSlice, OperationResult, OperationType } from 
 import type { Chroot } from './chroot';
 import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
-import { READ_OVERTAKEN } from './read-overtaken-error';
 
 const noBytes: Uint8Array = new Uint8Array(0);
 /** The maximum size of a result that is decoded from a shared copy of the frame, in bytes. */
@@ -31,11 +30,6 @@ export class Answer {
   private resultEnd = 0;
 
   constructor(private readonly chroot: Chroot | null = null) {}
-
-  /** True for the client-side failure of a read that a later write has overtaken. */
-  get isOvertaken(): boolean {
-    return this.message === READ_OVERTAKEN;
-  }
 
   /** Decodes the result. Returns null if it is absent or malformed. Byte fields are views of the received frame. */
   result(): OperationResult | null {
@@ -112,8 +106,8 @@ export abstract class PendingRequest implements OperationSlice {
   sequence = 0;
   /** False for a read that may return the effect of a later write after a reconnect. */
   isOrdered = true;
-  /** False for an ordered read that only the later writes to related paths can overtake. */
-  isStrict = true;
+  /** For a read that is resent: the sequence number of the first write that was sent after it, or 0. */
+  nextWriteSequence = 0;
 
   constructor(
     readonly type: OperationType,

@@ -65,8 +65,9 @@ export class RequestWriter {
       // not consume a sequence number.
       if (request.isWrite && request.sequence === 0 && !attempt.isReadOnly) request.sequence = ++this.lastSequence;
       pending.markSent(request);
-      if (isTooLarge) builder.request(request.id, request.sequence, request.consistency, request.minZxid, PLACEHOLDER_WRITE);
-      else builder.request(request.id, request.sequence, request.consistency, request.minZxid, request.buffer, request.start, request.end);
+      const { id, sequence, consistency, minZxid } = request;
+      if (isTooLarge) builder.request(id, sequence, consistency, minZxid, PLACEHOLDER_WRITE);
+      else builder.request(id, sequence, consistency, minZxid, request.buffer, request.start, request.end, request.nextWriteSequence);
     }
     if (builder.byteLength > 0) attempt.connection.send(builder.take());
   }

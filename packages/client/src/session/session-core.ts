@@ -1,7 +1,9 @@
 import { ErrorCode, closeOperation, clusterIdOf, decodeOperation, errorName } from '@grove/wire';
 import type {
   AnswerView,
+  DecodedEvent,
   EventDetails,
+  MultiPart,
   Operation,
   OperationType,
   SessionResponseVisitor,
@@ -36,10 +38,15 @@ import type { SessionState, StateListener } from './session-state';
 import { StateNotifier } from './state-notifier';
 import { WatchPosition } from './watch-position';
 import { WatchRegistry } from './watch-registry';
+import type { PersistentTarget, SessionWatchEvent, WatchListener } from './watch-registry';
 import { beginWatchReplay } from './watch-replay';
-import { createsEphemeral } from './write-effects';
 
 const CLOSED_MESSAGE = 'the client was closed';
+
+function createsEphemeral(operation: Operation | MultiPart | null): boolean {
+  if (operation?.type === 'multi') return operation.parts.some(createsEphemeral);
+  return operation?.type === 'create' && operation.kind === 'ephemeral';
+}
 
 /**
  * The I/O dependencies of a SessionCore.
@@ -158,10 +165,6 @@ export class SessionCore implements SessionResponseVisitor {
   /** The highest zxid received in any response or event. */
   get lastZxidSeen(): number {
     return this.position.lastZxid;
-  }
-
-  get isReadOrderStrict(): boolean {
-    return this.options.strictReadOrder === true;
   }
 
   /** The sequence number of the last write that was answered. */
@@ -424,6 +427,7 @@ export class SessionCore implements SessionResponseVisitor {
       (isValid) => {
         if (!isValid && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a malformed SessionResponse`);
         if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
+        if (this.overtaken.nextEvent(0) !== undefined) this.order.inOrder(() => this.deliverDelayed(0));
       },
     );
   }
@@ -459,7 +463,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     // Closing the session needs no identity.
     if (this.closeRequested && this.pending.peekUnsent()?.type === 'close') this.readOnlyLogins.clear();
-    this.overtaken.onStarted(this.pending.unanswered(), started, this.position.lastZxid);
+    this.overtaken.onStarted(this.pending.unanswered(), started);
     const setWatches = beginWatchReplay(this.watches, this.position, started.zxid, this.ports.clock, this.chroot);
     if (setWatches.length > 0) this.pending.pushFirst(setWatches);
     const logins = this.readOnlyLogins.begin(started.readOnly, ({ code }) => this.onLoginRepeated(attempt, code));
@@ -495,36 +499,74 @@ export class SessionCore implements SessionResponseVisitor {
       this.onLost(`${attempt.endpoint} has not received a write that precedes sequence number ${request.sequence}`);
       return;
     }
-    if (this.order.holds(view.zxid, request.responseHandler)) return;
+    // The response to setWatches has the current zxid, but shows no state.
+    if (!this.deliverDelayed(request.isInternal ? 0 : view.zxid)) return;
+    if (this.attempt !== attempt || this.order.holds(view.zxid, request.responseHandler)) return;
     this.pending.pop();
     if (!request.isInternal) attempt.hasServed = true;
     this.position.observe(view.zxid);
+    this.overtaken.onAnswered(request);
     if (request.sequence > this.pending.acknowledgedSequence) this.pending.acknowledgedSequence = request.sequence;
     if (request.responseHandler !== 'callback') this.order.markDelivered(view.zxid, request.responseHandler === 'promise');
     if (view.code === ErrorCode.BADARGUMENTS && request.byteLength > attempt.operationBytesMax)
       this.writer.failAsTooLarge(request, attempt);
-    else if (this.overtaken.isEmpty) this.deliver(request, this.response.show(frame, view));
-    else this.deliverUnlessOvertaken(request, this.response.show(frame, view));
+    else if (view.code === ErrorCode.READOVERTAKEN && !request.isOrdered) {
+      request.nextWriteSequence = 0;
+      this.request(request);
+    } else if (this.overtaken.isUnreliable(request)) {
+      request.discarded(this.response.show(frame, view));
+      this.fail(request, ErrorCode.READOVERTAKEN, READ_OVERTAKEN);
+    } else if (view.missedEvents === null) this.deliver(request, this.response.show(frame, view));
+    else this.deliverWithEvents(request, this.response.show(frame, view), view.missedEvents);
   }
 
-  private deliverUnlessOvertaken(request: PendingRequest, response: Answer): void {
-    if (this.overtaken.accepts(request, response, this.chroot)) this.deliver(request, response);
-    else {
-      request.discarded(response);
-      this.fail(request, ErrorCode.CONNECTIONLOSS, READ_OVERTAKEN);
+  /** Delivers the response to an overtaken request, and queues the events that its watch has had since then. */
+  private deliverWithEvents(request: PendingRequest, response: Answer, missed: readonly DecodedEvent[]): void {
+    const added = this.watches.addedBy(() => this.deliver(request, response));
+    for (const { type, path, zxid, details } of missed) {
+      this.position.observe(zxid);
+      const event = this.eventOf(type, path, zxid, details);
+      if (event === null) continue;
+      detachEvent(event);
+      if (request.type !== 'addWatch') this.overtaken.delay({ event, dueZxid: 0, oneShot: this.watches.takeOneShot(event), targets: [] });
+      else if (added !== null) this.overtaken.delay({ event, dueZxid: zxid, oneShot: [], targets: [added] });
     }
   }
 
+  /** Delivers the delayed events that are due before a response at `zxid`. Returns false if some of them must wait for continuations. */
+  private deliverDelayed(zxid: number): boolean {
+    for (let next = this.overtaken.nextEvent(zxid); next !== undefined; next = this.overtaken.nextEvent(zxid)) {
+      if (this.order.holds(next.event.zxid, 'callback')) return false;
+      this.overtaken.shiftEvent();
+      if (this.end === null) this.dispatch(next.event, next.oneShot, next.targets);
+    }
+    return true;
+  }
+
   onEvent(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): void {
-    if (this.attempt === null || this.order.holds(zxid, 'callback')) return;
+    if (this.attempt === null || !this.deliverDelayed(0) || this.order.holds(zxid, 'callback')) return;
     this.position.observeEvent(zxid, details?.cursor);
+    const event = this.eventOf(type, serverPath, zxid, details);
+    if (event === null) return;
+    const oneShot = this.watches.takeOneShot(event);
+    const targets = this.watches.targetsOf(event);
+    if (details !== undefined && oneShot.length + targets.length > 0) detachEvent(event);
+    if (targets.length > 0 && this.overtaken.delaysEvents) {
+      this.overtaken.delay({ event: { ...event }, dueZxid: zxid, oneShot: [], targets });
+      this.dispatch(event, oneShot, []);
+    } else this.dispatch(event, oneShot, targets);
+  }
+
+  /** Returns null for an event outside the chroot. */
+  private eventOf(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): SessionWatchEvent | null {
     const path = this.chroot === null ? serverPath : this.chroot.toClient(serverPath);
-    if (path === null) return;
-    const event = { type, path, zxid, ...details };
-    const listeners = this.watches.take(event);
-    if (listeners.length === 0) return;
-    if (details !== undefined) detachEvent(event);
-    if (listeners.some(reachesApplication)) this.order.markDelivered(zxid, false);
+    return path === null ? null : { type, path, zxid, ...details };
+  }
+
+  /** Calls the listeners of an event. Adds to `listeners`. */
+  private dispatch(event: SessionWatchEvent, listeners: WatchListener[], targets: readonly PersistentTarget[]): void {
+    for (const target of targets) if (target.listeners.has(target.listener)) listeners.push(target.listener.onEvent);
+    if (listeners.some(reachesApplication)) this.order.markDelivered(event.zxid, false);
     const delivered = listeners.some(needsAccessors) ? withEventAccessors(event) : (event as typeof event & EventAccessors);
     for (const listener of listeners) guard(this.ports.clock, () => listener(delivered));
   }

@@ -21,11 +21,6 @@ export interface SessionOptions {
   /** Allow stale reads from a replica that has no leader (state `CONNECTED_READ_ONLY`). Default: false. */
   readonly allowReadOnly: boolean;
   /**
-   * After a reconnect, fail a read with {@link ReadOvertakenError} if its znode has changed since any later write of this client, even a
-   * write to another path. Default: false.
-   */
-  readonly strictReadOrder?: boolean;
-  /**
    * The time limit for one connection attempt, from dialing until the session starts. After repeated timeouts, further attempts get
    * up to three times as long if their replica completes the handshake. Default: 2,500.
    */

@@ -27,6 +27,12 @@ export interface PersistentListener {
   readonly onLost: (code: number) => void;
 }
 
+/** A listener that is due to receive an event, provided that it is still in `listeners`. */
+export interface PersistentTarget {
+  readonly listener: PersistentListener;
+  readonly listeners: ReadonlySet<PersistentListener>;
+}
+
 export type OneShotKind = 'data' | 'exists' | 'child';
 
 type Registry<L> = Map<string, Set<L>>;
@@ -36,10 +42,16 @@ type PathList = 'dataPaths' | 'existsPaths' | 'childPaths' | 'persistentPaths' |
 /** The maximum total size of the paths in one SetWatches request. It keeps the request below the server's message size limit. */
 const PATH_BYTES_PER_REQUEST = 256 * 1024;
 
-function add<L>(registry: Registry<L>, path: string, listener: L): void {
-  const listeners = registry.get(path);
-  if (listeners === undefined) registry.set(path, new Set([listener]));
-  else listeners.add(listener);
+function add<L>(registry: Registry<L>, path: string, listener: L): Set<L> {
+  const listeners = registry.get(path) ?? new Set();
+  registry.set(path, listeners.add(listener));
+  return listeners;
+}
+
+/** Removes all listeners of a path. Returns false if there were none. */
+function drop(registry: Registry<unknown>, path: string): boolean {
+  registry.get(path)?.clear();
+  return registry.delete(path);
 }
 
 /** Moves the one-shot listeners of a path from `registry` to `found`. */
@@ -100,6 +112,8 @@ export class WatchRegistry {
    */
   private replayedUpToZxid = 0;
 
+  private lastAdded: PersistentTarget | null = null;
+
   get isEmpty(): boolean {
     const { data, exists, child } = this.oneShot;
     return data.size + exists.size + child.size + this.persistent.size + this.recursive.size === 0;
@@ -117,7 +131,14 @@ export class WatchRegistry {
     if (this.recursive.size === 0) this.recursiveLengths = [];
     if (isRecursive && !this.recursiveLengths.includes(path.length))
       this.recursiveLengths = [...this.recursiveLengths, path.length].sort((one, other) => other - one);
-    add(isRecursive ? this.recursive : this.persistent, path, listener);
+    this.lastAdded = { listener, listeners: add(isRecursive ? this.recursive : this.persistent, path, listener) };
+  }
+
+  /** Runs `work`, and returns the persistent listener that it has added, if any. */
+  addedBy(work: () => void): PersistentTarget | null {
+    const before = this.lastAdded;
+    work();
+    return this.lastAdded === before ? null : this.lastAdded;
   }
 
   /**
@@ -135,11 +156,11 @@ export class WatchRegistry {
 
   /** Removes the watches of the given type from a path. Returns false if there were none. */
   removePath(path: string, type: WatcherType = 'any'): boolean {
-    const removed = this.registriesOf(type).map((registry) => registry.delete(path));
+    const removed = this.registriesOf(type).map((registry) => drop(registry, path));
     return removed.includes(true);
   }
 
-  private registriesOf(type: WatcherType): readonly Map<string, unknown>[] {
+  private registriesOf(type: WatcherType): readonly Registry<unknown>[] {
     const { data, exists, child } = this.oneShot;
     const byType = {
       children: [child],
@@ -152,8 +173,7 @@ export class WatchRegistry {
   }
 
   clear(): void {
-    this.persistent.clear();
-    this.recursive.clear();
+    for (const registry of [this.persistent, this.recursive]) for (const path of [...registry.keys()]) drop(registry, path);
     for (const registry of Object.values(this.oneShot)) registry.clear();
   }
 
@@ -168,8 +188,8 @@ export class WatchRegistry {
     this.replayedCounts.clear();
   }
 
-  /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
-  take(event: SessionWatchEvent): WatchListener[] {
+  /** Removes the one-shot watches that an event triggers, and returns their listeners. */
+  takeOneShot(event: SessionWatchEvent): WatchListener[] {
     const found: WatchListener[] = [];
     const { data, exists, child } = this.oneShot;
     if (event.type !== 'childrenChanged') {
@@ -177,12 +197,18 @@ export class WatchRegistry {
       fire(exists, event.path, found);
     }
     if (event.type === 'childrenChanged' || event.type === 'deleted') fire(child, event.path, found);
+    return found;
+  }
+
+  /** Returns the persistent listeners for an event, unless they have already received it. */
+  targetsOf(event: SessionWatchEvent): PersistentTarget[] {
+    const found: PersistentTarget[] = [];
     const covering = this.covering(event);
     if (event.zxid > this.replayedUpToZxid && !this.isRepeat(event, covering.length > 0)) {
       for (const listeners of covering) {
-        for (const { onEvent, options } of listeners) {
-          const types = options?.types ?? [];
-          if (types.length === 0 || types.includes(event.type)) found.push(onEvent);
+        for (const listener of listeners) {
+          const types = listener.options?.types ?? [];
+          if (types.length === 0 || types.includes(event.type)) found.push({ listener, listeners });
         }
       }
     }
@@ -252,7 +278,7 @@ export class WatchRegistry {
     const lost: PersistentListener[] = [];
     const lose = (registry: Registry<PersistentListener>, path: string): void => {
       lost.push(...(registry.get(path) ?? []));
-      registry.delete(path);
+      drop(registry, path);
     };
     for (const path of request.persistentPaths) lose(this.persistent, path);
     for (const path of request.persistentRecursivePaths) lose(this.recursive, path);

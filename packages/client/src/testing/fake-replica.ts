@@ -64,6 +64,7 @@ export interface SeenRequest {
   readonly sequence: number;
   readonly operation: Operation;
   readonly consistency: number;
+  readonly nextWriteSequence?: number;
 }
 
 /** The server side of a Session stream. Tests script the responses. */
@@ -102,7 +103,8 @@ export class FakeConnection {
         const operation = decodeOperation(bytes, request.operationStart, request.operationEnd);
         if (operation === null) throw new Error('the client sent a malformed operation');
         count++;
-        this.requests.push({ id: request.id, sequence: request.sequence, operation, consistency: request.consistency });
+        const { id, sequence, consistency, nextWriteSequence } = request;
+        this.requests.push({ id, sequence, operation, consistency, ...(nextWriteSequence !== 0 && { nextWriteSequence }) });
       },
       onPing: (id) => this.pings.push(id),
     });
@@ -119,6 +121,7 @@ export class FakeConnection {
       timeoutMs?: number;
       readOnly?: boolean;
       maxFrameBytes?: number;
+      ordersResentReads?: boolean;
     } = {},
   ): this {
     const sessionSecret = this.attach === null ? Uint8Array.of(1, 2, 3) : new Uint8Array(0);
@@ -127,6 +130,7 @@ export class FakeConnection {
       timeoutMs: 6_000,
       generation: 1,
       lastSequence: 0,
+      ordersResentReads: true,
       zxid: 10,
       replica: 1,
       sessionSecret,

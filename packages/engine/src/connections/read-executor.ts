@@ -1,5 +1,5 @@
 import type { ReadOutcome } from '@grove/tree';
-import { END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy } from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy } from '@grove/wire';
 import type { SessionResponseBuilder } from '@grove/wire';
 import type { Context } from '../context';
 import { readWork } from '../reads/read-budget';
@@ -7,7 +7,10 @@ import { emptyAnswer } from '../responses/empty-answer';
 import { explained } from '../responses/failed-answer';
 import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
-import { Replay } from '../watches/replay-limits';
+import { missedSince } from '../watches/past-watch';
+import { decodeAddWatch } from '../watches/watch-requests';
+import { impossibleAt } from './overtaken-reads';
+import type { OvertakenRead } from './overtaken-reads';
 import type { SessionWatcher } from './session-watcher';
 import type { SessionConnection } from './session-connection';
 import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
@@ -26,8 +29,8 @@ export class ReadExecutor {
   /** The setWatches request at the head of the queue, if that request is being processed over several ticks. Otherwise null. */
   private pendingSetWatches: Generator<undefined, number> | null = null;
   private holdsApply = false;
-  /** The setWatches requests of the last replay from disk, and its result. */
-  fromDisk: { readonly requestIds: ReadonlySet<number>; readonly replayed: AlreadyReplayed } | null = null;
+  /** The setWatches requests of the last `SessionReplay`, and its result. */
+  lastReplay: { readonly requestIds: ReadonlySet<number>; readonly replayed: AlreadyReplayed } | null = null;
 
   constructor(
     private readonly context: Context,
@@ -35,11 +38,13 @@ export class ReadExecutor {
     private readonly builder: SessionResponseBuilder,
   ) {}
 
-  /** Executes a read against the current state. Returns the cost to charge against this tick's read budget. */
+  /** Executes a read. Returns the cost to charge against this tick's read budget. */
   read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
     const { context, watcher } = this;
     let work = 1;
-    if (field === OperationField.sync || isWatchOperation(field)) {
+    const overtaken = watcher.overtaken?.take(id);
+    if (overtaken !== undefined) work = this.answerOvertaken(id, field, frame.subarray(start, end), overtaken);
+    else if (field === OperationField.sync || isWatchOperation(field)) {
       this.respondToWatchRequest(
         id,
         field,
@@ -64,6 +69,36 @@ export class ReadExecutor {
     }
     context.readBudget.spend(work);
     context.frames.markDirty(watcher);
+    return work;
+  }
+
+  /** Sends the response to a request that takes effect as of an earlier zxid, with the events that its watch has had since then. */
+  private answerOvertaken(id: number, field: number, operation: Uint8Array, { zxid, past }: OvertakenRead): number {
+    const { tree, watches, options, watchBudget, readBudget } = this.context;
+    const { watcher, builder } = this;
+    const watch = past?.watch ?? (field === OperationField.addWatch ? decodeAddWatch(operation) : null);
+    const isWatched = watch !== null && watch !== 'badMode' && tree.isValidPath(watch.path);
+    const missed = isWatched ? missedSince(tree, watcher.reader, watch, zxid, readBudget) : { events: EMPTY, isActive: false };
+    if (missed === null) {
+      builder.answer(id, impossibleAt(zxid).answer);
+      return 1;
+    }
+    let code = 0;
+    if (past === null) code = changeWatches(field, operation, this.watching());
+    else if (isWatched && missed.isActive) {
+      if (hasCapacityFor(watch.kind, watch.path, watcher, watches, options.maxWatchesPerSession, watchBudget))
+        watches.add(watch.kind, watch.path, watcher);
+      else code = ErrorCode.THROTTLEDOP;
+    }
+    if (code !== 0) {
+      this.respondToWatchRequest(id, field, code, zxid);
+      return 1;
+    }
+    const answer = new ByteWriter();
+    answer.append(past === null ? emptyAnswer(zxid, field) : explained(past, field));
+    answer.append(missed.events);
+    const work = readWork(0, answer.byteLength);
+    builder.answer(id, answer.take());
     return work;
   }
 
@@ -113,7 +148,7 @@ export class ReadExecutor {
   }
 
   private begin(id: number, operation: Uint8Array): Generator<undefined, number> {
-    const replayed = this.fromDisk?.requestIds.has(id) === true ? this.fromDisk.replayed : undefined;
+    const replayed = this.lastReplay?.requestIds.has(id) === true ? this.lastReplay.replayed : undefined;
     const pendingSetWatches = setWatches(operation, { ...this.watching(), replayed }, this.replay(), this.context.readBudget, () => {
       const { appliedZxid } = this.context.tree;
       this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, END_OF_ZXID), true);
@@ -150,35 +185,34 @@ export class ReadExecutor {
 
   /**
    * Returns the function that sends replayed events. These events are exempt from the backlog limit, because otherwise a client that missed
-   * many events could never resume.
+   * many events could never resume. `SessionReplay` has already sent them if they have many values.
    */
   private replay(): Emit {
     const { builder, watcher } = this;
     let [lastZxid, lastOrdinal] = [0, 0];
-    return new Replay(this.context.options.maxClientBacklogBytes, (type, path, zxid, details, ordinal) => {
+    return (type, path, zxid, details, ordinal) => {
       // The two events of one change share a cursor, so they must stay in the same frame.
       if (builder.byteLength >= FRAME_BYTES_MAX && (zxid !== lastZxid || ordinal !== lastOrdinal)) watcher.sendBuffered();
       if (watcher.isEnded) return;
       [lastZxid, lastOrdinal] = [zxid, ordinal ?? 0];
       const hasCursor = watcher.hasEventCursors && ordinal !== undefined;
       builder.event(type, path, zxid, hasCursor ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
-    }).emit;
+    };
   }
 
-  private respondToWatchRequest(id: number, field: number, code: number): void {
-    const { appliedZxid } = this.context.tree;
-    if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
-    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
-    else this.builder.failure(id, appliedZxid, code, withRemedy(code, '', field), 0);
+  private respondToWatchRequest(id: number, field: number, code: number, zxid = this.context.tree.appliedZxid): void {
+    if (code === 0) this.builder.answer(id, emptyAnswer(zxid, field));
+    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id, zxid);
+    else this.builder.failure(id, zxid, code, withRemedy(code, '', field), 0);
   }
 
   private countRefusal(): string {
     return `a session can have at most ${this.context.options.maxWatchesPerSession} watches: remove some watches, or increase --session-watches-max`;
   }
 
-  private refuseWatch(id: number): void {
+  private refuseWatch(id: number, zxid = this.context.tree.appliedZxid): void {
     const { options, admission, watches, watchBudget } = this.context;
     const message = watches.countOf(this.watcher) >= options.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
-    this.builder.failure(id, this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
+    this.builder.failure(id, zxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
   }
 }

@@ -17,6 +17,7 @@ import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
 import { CountedResponses } from './counted-responses';
 import { HeldFrames } from './held-frames';
+import { OvertakenReads } from './overtaken-reads';
 import { FRAME_BYTES_MAX } from './read-executor';
 import { RequestGate, wasRejected } from './request-gate';
 import { QueuedKind, RequestQueue } from './request-queue';
@@ -90,8 +91,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly held: HeldFrames;
   private readonly backlog: ClientBacklog;
   readonly reads: SessionReads;
-  /** Set while missed watch events are read from disk. It holds all requests meanwhile. */
+  /** Set while missed watch events are replayed with backpressure. It holds all requests meanwhile. */
   private replay: SessionReplay | null = null;
+  /** Created by the first resent read that names a later write. */
+  overtaken: OvertakenReads | null = null;
   /** Position (zxid and ordinal) of the last event that was sent. */
   private eventZxid = 0;
   private eventOrdinal = 0;
@@ -283,6 +286,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
     else this.login.evaluateIfChanged();
     this.replay?.checkProgress(nowMs);
+    this.overtaken?.checkProgress(nowMs);
   }
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
@@ -339,7 +343,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.timeoutMs = started.timeoutMs;
     this.reader = this.readerOf(started.sessionId, identities);
     this.onIdentities();
-    this.builder.started(started);
+    this.builder.started({ ...started, ordersResentReads: true });
     this.context.reports.setClientName(started.sessionId, this.caller?.name);
     if (started.readOnly) {
       this.context.sessions.hostsReadOnly(this);
@@ -408,6 +412,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.login.hold(frame, request);
       return;
     }
+    if (request.nextWriteSequence !== 0) this.overtaken ??= new OvertakenReads(this.context, this);
+    if (this.replay === null && this.overtaken?.admits(frame, request) === false) return;
     if (request.operationField === OperationField.setWatches && !this.reads.wasReplayed(request.id))
       this.replay ??= SessionReplay.ifNeeded(this.replayDeps(), frame, request);
     if (this.replay !== null) {
@@ -671,6 +677,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.context.watches.removeWatcher(this);
     this.reads.abort();
     this.replay?.abort();
+    this.overtaken?.abort();
     this.context.sessions.dropped(this);
   }
 }

@@ -170,14 +170,7 @@ export class SessionReads implements WaitingReader {
         }
         this.queue.pop();
         this.waitingReads -= 1;
-        this.builder.failure(
-          id,
-          tree.appliedZxid,
-          ErrorCode.BADARGUMENTS,
-          `the cluster has not reached zxid ${detail}, the minimum zxid of this read`,
-          0,
-        );
-        this.context.frames.markDirty(this.connection);
+        this.sendFailure(id, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${detail}, the minimum zxid of this read`);
         continue;
       }
       const field = this.queue.headField();
@@ -262,21 +255,21 @@ export class SessionReads implements WaitingReader {
   }
 
   private sendFailure(id: number, code: number, message: string): void {
-    const { appliedZxid } = this.context.tree;
+    const zxid = this.connection.overtaken?.take(id)?.zxid ?? this.context.tree.appliedZxid;
     const retryAfterMs = code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
-    if (code === ErrorCode.OK) this.builder.answer(id, emptyAnswer(appliedZxid, OperationField.addAuth));
-    else this.builder.failure(id, appliedZxid, code, message, retryAfterMs);
+    if (code === ErrorCode.OK) this.builder.answer(id, emptyAnswer(zxid, OperationField.addAuth));
+    else this.builder.failure(id, zxid, code, message, retryAfterMs);
     this.context.frames.markDirty(this.connection);
     this.connection.endAfter(id);
   }
 
-  /** Records that the missed events of these setWatches requests were replayed from disk. */
+  /** Records that the missed events of these setWatches requests were already replayed. */
   onReplayed(requestIds: ReadonlySet<number>, replayed: AlreadyReplayed): void {
-    this.executor.fromDisk = { requestIds, replayed };
+    this.executor.lastReplay = { requestIds, replayed };
   }
 
   wasReplayed(id: number): boolean {
-    return this.executor.fromDisk?.requestIds.has(id) === true;
+    return this.executor.lastReplay?.requestIds.has(id) === true;
   }
 
   /** Cancels pending reads when the connection ends. */

@@ -6,20 +6,22 @@ import type { ChangePosition, MissedEventsPort, MissedWatch } from '../ports';
 import type { WaitingReader } from '../reads/read-budget';
 import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isInMemoryWithValues, isOnDisk } from '../watches/disk-replay';
 import type { ReplayClient } from '../watches/disk-replay';
+import { MemoryReplay, hasFewValuesAfter } from '../watches/memory-replay';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import { isPersistent, positionOf } from '../watches/watch-rearm';
 import { decodeSetWatches } from '../watches/watch-requests';
 import type { SetWatches, WatchToSet } from '../watches/watch-requests';
 import type { ClientBacklog } from './client-backlog';
 import { HeldEvents } from './held-events';
+import { HeldRequests } from './held-requests';
 import type { RequestQueue } from './request-queue';
 import type { SessionConnection } from './session-connection';
 
 /**
- * The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then continue from memory,
- * or fail with COMPACTED.
+ * The session's other requests wait for the replay, so the disk is abandoned after this long without progress. The replay then continues
+ * from memory, or its setWatches requests fail with COMPACTED.
  */
-const REPLAY_MS_MAX = 60_000;
+const STALLED_MS_MAX = 60_000;
 
 /** The parts of a connection that a replay uses. */
 export interface ReplayDeps {
@@ -33,18 +35,21 @@ export interface ReplayDeps {
 }
 
 /**
- * Replays the missed events of a session's persistent watches from disk, before its setWatches requests are executed as usual from the
- * position that was reached. Entries are applied meanwhile. Those requests and all later ones are held, and writes are not forwarded, so
- * no response can overtake an event (P6).
+ * Replays the missed events of a session's persistent watches at the pace of its client, from disk or from memory. Its setWatches requests
+ * are then executed as usual from the position that was reached. Entries are applied meanwhile. Those requests and all later ones are held,
+ * and writes are not forwarded, so no response can overtake an event (P6).
  *
  * Consecutive setWatches requests with the same position share one replay, which reports each event once.
  */
 export class SessionReplay implements ReplayClient, WaitingReader {
-  /** The replay first waits for the responses to earlier requests, because they may change the session's identities. */
-  private phase: 'waiting' | 'reading' | 'read' | 'abandoned' | 'finished' = 'waiting';
-  private readonly disk: DiskReplay;
-  private readonly held: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
-  private heldBytes = 0;
+  /** `reading` while a read of the disk is under way, and `between` before, between and after such reads. */
+  private phase: 'between' | 'reading' | 'finished' = 'between';
+  /** All events up to this position have been sent. */
+  private position: ChangePosition;
+  /** Null if there is no disk history, or after it has failed. */
+  private disk: DiskReplay | null;
+  private readonly memory = new MemoryReplay();
+  private readonly held: HeldRequests;
   private readonly requestIds = new Set<number>();
   private readonly watches: WatchToSet[] = [];
   /** The paths of the one-shot watches in the same requests. A replayed event consumes such a watch. */
@@ -54,29 +59,37 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   /** True while a further setWatches request can share this replay. */
   private isJoinable = true;
   private live: HeldEvents | null = null;
-  private readonly deadlineMs: number;
+  private deadlineMs: number;
   private holdsApply = false;
 
   private constructor(
     private readonly deps: ReplayDeps,
-    port: MissedEventsPort,
+    private readonly port: MissedEventsPort | undefined,
     private readonly from: ChangePosition,
   ) {
-    this.disk = new DiskReplay(port, deps.context, this, from);
-    this.deadlineMs = deps.context.nowMs() + REPLAY_MS_MAX;
+    this.position = from;
+    this.disk = port === undefined ? null : new DiskReplay(port, deps.context, this, from);
+    this.held = new HeldRequests(deps.context);
+    this.deadlineMs = deps.context.nowMs() + STALLED_MS_MAX;
   }
 
-  /** Returns a replay if only the disk has the events or values that this setWatches request has missed. Pass the request to `hold` next. */
+  /**
+   * Returns a replay if only the disk has the events or values that this setWatches request has missed, or if there are too many values to
+   * send at once. Pass the request to `hold` next.
+   */
   static ifNeeded(deps: ReplayDeps, frame: Uint8Array, view: RequestView): SessionReplay | null {
     const { context } = deps;
-    const port = context.ports.missedEvents;
-    const request = port === undefined ? null : decodeSetWatches(frame.subarray(view.operationStart, view.operationEnd));
+    const { tree, ports } = context;
+    const request = decodeSetWatches(frame.subarray(view.operationStart, view.operationEnd));
     const position = request === null ? null : positionOf(request);
     if (request === null || position === null) return null;
-    const needsValues = request.paths.some(({ options }) => options?.withData === true || options?.withPreviousData === true);
-    const { tree } = context;
-    if ((needsValues ? isInMemoryWithValues(tree, position) : isInMemory(tree.history, position)) || !isOnDisk(port, position)) return null;
-    return isReplayable(context, request, context.watches.countOf(deps.connection)) ? new SessionReplay(deps, port, position) : null;
+    const port = ports.missedEvents;
+    const hasValues = request.paths.some(needsValues);
+    const isComplete = hasValues ? isInMemoryWithValues(tree, position) : isInMemory(tree.history, position);
+    const needsDisk = !isComplete && isOnDisk(port, position);
+    if (!needsDisk && (!hasValues || !isInMemory(tree.history, position) || hasFewValuesAfter(tree, position))) return null;
+    if (!isReplayable(context, request, context.watches.countOf(deps.connection))) return null;
+    return new SessionReplay(deps, port, position);
   }
 
   get reader(): ReadCaller {
@@ -85,21 +98,15 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** The zxid up to which all events have been sent. */
   get deliveredZxid(): number {
-    return firstMissedZxid(this.disk.position) - 1;
+    return firstMissedZxid(this.position) - 1;
   }
 
   /** Holds a request until the replay has finished. */
   hold(frame: Uint8Array, request: RequestView): void {
-    const { context, connection } = this.deps;
-    const bytes = this.held.at(-1)?.frame === frame ? 0 : frame.length;
-    const fits = this.heldBytes + bytes <= context.options.maxClientBacklogBytes && context.requestMemory.admits(this.heldBytes, bytes);
-    if (!fits || this.held.length >= 2 * context.options.maxOutstandingRequests) {
-      connection.end(ErrorCode.THROTTLEDOP, 'too many requests are waiting for missed watch events to be read from disk');
+    if (!this.held.push(frame, request)) {
+      this.deps.connection.end(ErrorCode.THROTTLEDOP, 'too many requests are waiting for missed watch events to be replayed');
       return;
     }
-    this.held.push({ frame, request: { ...request } });
-    this.heldBytes += bytes;
-    context.requestMemory.bytes += bytes;
     this.isJoinable &&= request.operationField === OperationField.setWatches;
     if (this.isJoinable) this.join(request.id, decodeSetWatches(frame.subarray(request.operationStart, request.operationEnd)));
   }
@@ -110,10 +117,12 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     if (!isReplayable(this.deps.context, request, this.watches.length)) return;
     this.requestIds.add(id);
     for (const watch of request.paths) {
-      if (isPersistent(watch)) this.watches.push(watch);
-      else this.oneShotPaths.add(watch.path);
+      if (isPersistent(watch)) {
+        this.watches.push(watch);
+        this.memory.add(watch);
+      } else this.oneShotPaths.add(watch.path);
     }
-    if (this.phase === 'reading') this.disk.start();
+    if (this.phase === 'reading') this.disk?.start();
     else this.wake();
   }
 
@@ -124,12 +133,12 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Called after the connection has produced output. */
   onOutput(): void {
-    if (this.phase === 'waiting' && this.deps.queue.length === 0) this.wake();
+    if (this.phase === 'between' && this.deps.queue.length === 0) this.wake();
   }
 
   /** Called periodically. */
   checkProgress(nowMs: number): void {
-    if (nowMs > this.deadlineMs && this.phase !== 'abandoned' && this.phase !== 'finished') this.onUnavailable();
+    if (nowMs > this.deadlineMs && this.phase === 'reading') this.onUnavailable();
   }
 
   get identity(): string {
@@ -138,22 +147,17 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   drain(): void {
     const { context, queue, backlog, builder } = this.deps;
+    // The replay first waits for the responses to earlier requests, because they may change the session's identities.
     if (this.phase === 'finished' || queue.length > 0) return;
     if (backlog.isFull(builder.byteLength)) this.releaseApply();
-    else if (this.phase === 'waiting') this.read();
-    else if (this.phase === 'reading') this.disk.proceed();
-    else if (!context.events.isPending) this.handOver();
+    else if (this.phase === 'reading') this.disk?.proceed();
+    else if (!context.events.isPending) this.advance();
     else {
       // The held events must end with a complete entry, so keep the next entry from being applied.
       if (!this.holdsApply) context.apply.hold(this);
       this.holdsApply = true;
       this.wake();
     }
-  }
-
-  private read(): void {
-    this.phase = 'reading';
-    this.disk.start();
   }
 
   onRead(): readonly MissedWatch[] {
@@ -167,46 +171,64 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   }
 
   onEvents(events: readonly Uint8Array[]): void {
-    this.isJoinable = false;
+    this.moveTo(this.disk?.position ?? this.position);
     this.send(events);
     this.wake();
   }
 
   onComplete(): void {
-    this.isJoinable = false;
-    this.phase = 'read';
+    this.moveTo(this.disk?.position ?? this.position);
+    this.phase = 'between';
     this.wake();
   }
 
   onUnavailable(): void {
     this.isJoinable = false;
-    this.disk.cancel();
+    this.disk?.cancel();
+    this.disk = null;
     this.live?.release();
-    this.phase = 'abandoned';
+    this.phase = 'between';
     this.wake();
   }
 
-  /** Sends the held events and executes the held requests, or reads again if events are still missing. */
-  private handOver(): void {
+  private moveTo(position: ChangePosition): void {
+    if (position.zxid !== this.position.zxid || position.ordinal !== this.position.ordinal)
+      this.deadlineMs = this.deps.context.nowMs() + STALLED_MS_MAX;
+    this.isJoinable = false;
+    this.position = position;
+  }
+
+  /** Sends the held events. Then reads from disk, sends a page from memory, or hands over, whichever the position requires. */
+  private advance(): void {
     const { context, connection, backlog, builder } = this.deps;
     const { tree } = context;
     const frames = this.live?.take() ?? null;
     if (frames !== null) {
       for (const events of frames) this.send(events);
-      this.disk.position = { zxid: tree.appliedZxid, ordinal: END_OF_ZXID };
+      this.moveTo({ zxid: tree.appliedZxid, ordinal: END_OF_ZXID });
     }
     this.releaseApply();
     // A full backlog would delay the setWatches requests, and their position could leave the in-memory history meanwhile.
     if (!connection.isServed || backlog.isFull(builder.byteLength)) return;
-    const { position } = this.disk;
-    if (this.phase === 'read' && !isInMemory(tree.history, position)) {
-      this.read();
-      return;
+    const { position, disk } = this;
+    const hasValues = this.watches.some(needsValues);
+    const hasEvents = isInMemory(tree.history, position);
+    if (disk !== null && !(hasValues ? isInMemoryWithValues(tree, position) : hasEvents) && isOnDisk(this.port, position)) {
+      this.phase = 'reading';
+      this.deadlineMs = context.nowMs() + STALLED_MS_MAX;
+      disk.position = position;
+      disk.start();
+    } else if (hasValues && hasEvents && !hasFewValuesAfter(tree, position)) {
+      const page = this.memory.page(tree, connection.reader, position, context.readBudget);
+      this.moveTo(page.position);
+      this.send(page.events);
+      this.wake();
+    } else {
+      const held = this.held.take();
+      this.abort();
+      this.deps.onFinished(this.requestIds, { position, own: this.own, below: this.below });
+      for (const { frame, request } of held) connection.takeRequest(frame, request);
     }
-    const held = [...this.held];
-    this.abort();
-    this.deps.onFinished(this.requestIds, { position, own: this.own, below: this.below });
-    for (const { frame, request } of held) connection.takeRequest(frame, request);
   }
 
   /** Sends events in one frame. */
@@ -227,19 +249,21 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   abort(): void {
     const { context } = this.deps;
     this.phase = 'finished';
-    this.disk.cancel();
+    this.disk?.cancel();
     this.live?.release();
     this.releaseApply();
     context.readBudget.forget(this);
-    context.requestMemory.bytes -= this.heldBytes;
-    this.heldBytes = 0;
-    this.held.length = 0;
+    this.held.take();
   }
 
   private releaseApply(): void {
     if (this.holdsApply) this.deps.context.writes.releaseApply(this);
     this.holdsApply = false;
   }
+}
+
+function needsValues({ options }: WatchToSet): boolean {
+  return options?.withData === true || options?.withPreviousData === true;
 }
 
 /**

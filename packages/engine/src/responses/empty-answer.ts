@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, decodeUnaryAnswer } from '@grove/wire';
+import { ByteReader, ByteWriter, decodeUnaryAnswer, newAnswerView, readAnswer } from '@grove/wire';
 
 const writer = new ByteWriter(32);
 
@@ -18,6 +18,13 @@ export function zxidOf(answer: Uint8Array): number {
     reader.skip();
   }
   return 0;
+}
+
+/** Returns the OperationField of an encoded `Answer`'s result, or 0 if it has none. */
+export function resultFieldOf(answer: Uint8Array): number {
+  const view = newAnswerView();
+  readAnswer(new ByteReader(answer), view);
+  return view.resultField;
 }
 
 /** Returns the message of an encoded error response. */

@@ -38,7 +38,7 @@ export function visibleDetails(
 }
 
 /** Returns the event details with every value marked as absent. */
-export function withoutValues(details: EncodedEventDetails): EncodedEventDetails {
+function withoutValues(details: EncodedEventDetails): EncodedEventDetails {
   return {
     ...((details.data !== undefined || details.dataAbsent === true) && { dataAbsent: true }),
     ...((details.previousData !== undefined || details.previousDataAbsent === true) && { previousDataAbsent: true }),

@@ -143,7 +143,10 @@ func (s *Session) appendRequest(frame []byte, r *Request) []byte {
 			r.syncs = s.queue.syncsRequested
 			header = appendNumber(header, 3, int64(pb.Consistency_CONSISTENCY_LINEARIZABLE))
 		}
-		if zxid := max(r.MinZxid, s.queue.Zxid); zxid > s.zxid {
+		if r.nextWrite != 0 {
+			// What the client has seen since that write is no lower bound for the read.
+			header = appendNumber(appendNumber(header, 4, r.MinZxid), 6, r.nextWrite)
+		} else if zxid := max(r.MinZxid, s.queue.Zxid); zxid > s.zxid {
 			header = appendNumber(header, 4, zxid)
 		}
 	}

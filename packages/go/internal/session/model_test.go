@@ -138,9 +138,13 @@ func (c *cluster) execute(s *stream, own *serverSession, request *pb.Request) *p
 		}
 	}
 	s.isWatching = s.isWatching || request.GetSetWatches() != nil || request.GetAddWatch() != nil
-	mzxid := c.mzxidAt(s.zxid)
+	zxid := s.zxid
+	if write := own.answers[request.NextWriteSequence]; write != nil {
+		zxid = write.Zxid - 1
+	}
+	mzxid := c.mzxidAt(zxid)
 	read := &pb.GetDataResponse{Data: encodeValue(c.log[mzxid]), Stat: &pb.Stat{Mzxid: mzxid}}
-	return &pb.Answer{Zxid: s.zxid, Result: &pb.Answer_GetData{GetData: read}}
+	return &pb.Answer{Zxid: zxid, Result: &pb.Answer_GetData{GetData: read}}
 }
 
 func encodeValue(value int) []byte { return strconv.AppendInt(nil, int64(value), 10) }

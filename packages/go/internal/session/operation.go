@@ -26,26 +26,3 @@ func EncodeOperation(operation proto.Message) ([]byte, error) {
 	encoded = protowire.AppendVarint(protowire.AppendTag(encoded, field, protowire.BytesType), uint64(size))
 	return proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(encoded, operation)
 }
-
-// decode decodes the result of EncodeOperation.
-func decode(encoded []byte) *pb.Request {
-	request := &pb.Request{}
-	if err := proto.Unmarshal(encoded, request); err != nil {
-		panic(err)
-	}
-	return request
-}
-
-// operationOf returns the operation of a pb.Request or pb.MultiPart.
-func operationOf(container proto.Message) proto.Message {
-	message := container.ProtoReflect()
-	return message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("operation"))).Message().Interface()
-}
-
-// pathOf returns an empty string if an operation has no path.
-func pathOf(operation proto.Message) string {
-	if located, ok := operation.(interface{ GetPath() string }); ok {
-		return located.GetPath()
-	}
-	return ""
-}

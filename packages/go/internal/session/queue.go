@@ -55,16 +55,14 @@ type Request struct {
 	syncs int64
 	// isControl marks a request that belongs to one connection, and is not resent.
 	isControl, isFinished bool
-	// isOvertaken is true if a later write may have been applied before the read is resent. safeZxid precedes that write.
-	// isAffected is true if such a write can change the read's result, and isUnverifiable if a Stat would not show that.
-	isOvertaken, isAffected, isUnverifiable bool
-	safeZxid                                int64
+	// nextWrite is the sequence number of the first write that was sent after a pipelined read that is resent, or 0.
+	nextWrite int64
 }
 
 // Clone returns a copy that can be submitted.
 func (r *Request) Clone() *Request {
 	clone := *r
-	clone.sequence, clone.isFinished = 0, false
+	clone.sequence, clone.nextWrite, clone.isFinished = 0, 0, false
 	return &clone
 }
 

@@ -43,8 +43,8 @@ type Session struct {
 	inFlight, resend []*Request
 	// sequence is the number of the last write sent, and acknowledged that of the last write answered.
 	sequence, acknowledged int64
-	// zxid is the highest zxid that this session has seen, and writtenZxid that of the last successful write.
-	zxid, writtenZxid int64
+	// zxid is the highest zxid that this session has seen.
+	zxid int64
 	// failures counts the connections since the last one whose replica had a leader.
 	failures int
 	dormant  bool
@@ -146,7 +146,7 @@ func (s *Session) Disconnect(err error, now time.Time) {
 	}
 	s.resend = slices.DeleteFunc(append(s.inFlight, s.resend...), func(r *Request) bool { return r.isControl || r.isWithdrawn() })
 	s.inFlight = nil
-	s.noteLostReads()
+	s.markResentReads()
 	s.lane.advance(now)
 }
 
@@ -174,11 +174,13 @@ func (s *Session) End(err error, now time.Time) {
 // Expire records that the cluster has ended the session, so none of its writes can take effect any more. It requires that
 // there is no connection.
 func (s *Session) Expire(err error, now time.Time) {
-	s.markOvertaken(s.sequence)
 	s.resend = slices.DeleteFunc(s.resend, func(r *Request) bool {
 		if r.MayHaveApplied() {
 			r.Finish(nil, err)
 			r.finishLate(nil)
+		} else if r.nextWrite != 0 {
+			// The position of the later write was known only to the session.
+			r.Finish(nil, ErrOvertaken)
 		}
 		return r.isFinished
 	})
@@ -293,11 +295,6 @@ func (s *Session) start(started *pb.SessionStarted, now time.Time) error {
 	}
 	s.link.isStarted, s.link.isReadOnly = true, started.ReadOnly
 	s.link.limits.FrameBytes = cmp.Or(int(started.MaxFrameBytes), s.link.limits.FrameBytes)
-	if started.ReadOnly {
-		// Nothing has fenced the earlier connection.
-		s.markOvertaken(s.sequence)
-	}
-	s.markOvertaken(started.LastSequence)
 	s.observe(started.Zxid)
 	s.monitor.start(started, now)
 	if !started.ReadOnly {
@@ -332,13 +329,10 @@ func (s *Session) answer(answer *pb.Answer) error {
 	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
 		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
 	}
-	if r.MayHaveApplied() && answer.Code == 0 {
-		s.writtenZxid = answer.Zxid
-	}
 	switch {
 	case r.isFinished:
 		r.finishLate(answer)
-	case s.showsLaterWrite(r, answer):
+	case answer.Code == pb.ErrorCode_ERROR_CODE_READOVERTAKEN:
 		r.Finish(nil, ErrOvertaken)
 	default:
 		r.Finish(answer, nil)

@@ -35,7 +35,7 @@ class ConnectionLossError(GroveError):
 
 
 class ReadOvertakenError(ConnectionLossError):
-    """The connection was lost before the read was answered, and a later write of this client was already applied."""
+    """The read was resent after a later write of this client, and the state from before that write is unavailable."""
 
 
 class OperationTimeoutError(GroveError):

@@ -17,6 +17,7 @@ const SEGMENT_RECORDS = 4096;
 const SEGMENT_PATH_BYTES = 128 * 1024;
 /** Bytes that each record counts towards the history's size limit, in addition to its path. */
 const RECORD_BYTES = 32;
+const SLASH = 0x2f;
 const SYSTEM_PREFIX = utf8Bytes('/zookeeper/');
 
 const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged', 'sequenceAdvanced'];
@@ -65,7 +66,10 @@ export interface HistoryTail {
 
 /** The members of the history that may be used outside the tree. */
 export type HistoryView = Readonly<
-  Pick<ChangeHistory, 'firstZxid' | 'heldBytes' | 'oldestPosition' | 'nextPosition' | 'at' | 'positionAfter' | 'setReader' | 'drain'>
+  Pick<
+    ChangeHistory,
+    'firstZxid' | 'heldBytes' | 'oldestPosition' | 'nextPosition' | 'at' | 'positionAfter' | 'hasChangeAfter' | 'setReader' | 'drain'
+  >
 >;
 
 /** A size-limited list of change records, oldest first. */
@@ -190,6 +194,25 @@ export class ChangeHistory {
       }
     }
     return low;
+  }
+
+  /**
+   * Returns true if a retained change after `zxid` concerns a path or its descendants down to `depth` levels, or creates or deletes a znode
+   * one level further down. With `isStructural`, only creations and deletions count.
+   */
+  hasChangeAfter(zxid: number, path: string, depth: number, isStructural: boolean): boolean {
+    const root = utf8Bytes(path === '/' ? '' : path);
+    for (let position = this.positionAfter(zxid, Infinity); position < this.nextPosition;) {
+      const segment = this.segmentOf(position);
+      for (let index = position - segment.firstPosition; index < segment.count; index += 1) {
+        const isDataOrAcl = (segment.kinds[index] ?? 0) > ChangeNumber.deleted;
+        if (isDataOrAcl && isStructural) continue;
+        const level = levelBelow(root, segment.paths, segment.pathStart(index), segment.pathEnd(index));
+        if (level >= 0 && level <= depth + (isDataOrAcl ? 0 : 1)) return true;
+      }
+      position = segment.firstPosition + segment.count;
+    }
+    return false;
   }
 
   /**
@@ -332,4 +355,14 @@ function isSystemPath(bytes: Uint8Array, start: number, length: number): boolean
   if (length <= SYSTEM_PREFIX.length) return false;
   for (let i = 1; i < SYSTEM_PREFIX.length; i += 1) if (bytes[start + i] !== SYSTEM_PREFIX[i]) return false;
   return true;
+}
+
+/** Returns the number of levels by which paths[start, end) is below `root`, or -1 if it is outside. The tree's root is the empty `root`. */
+function levelBelow(root: Uint8Array, paths: Uint8Array, start: number, end: number): number {
+  const rest = start + root.length;
+  if (rest > end || (rest < end && paths[rest] !== SLASH)) return -1;
+  for (let at = root.length - 1; at >= 0; at -= 1) if (paths[start + at] !== root[at]) return -1;
+  let level = 0;
+  for (let at = rest; at < end - 1; at += 1) if (paths[at] === SLASH) level += 1;
+  return level;
 }

@@ -43,16 +43,18 @@ export class SessionRequestBuilder {
     operation: Uint8Array,
     start = 0,
     end = operation.length,
+    nextWriteSequence = 0,
   ): void {
     const writer = this.writer;
     // Compute the length first, so that the operation is copied only once.
     const envelope = integerFieldLength(id) + integerFieldLength(sequence) + integerFieldLength(consistency) + integerFieldLength(minZxid);
     writer.tag(3, 2);
-    writer.varint(envelope + end - start);
+    writer.varint(envelope + integerFieldLength(nextWriteSequence) + end - start);
     writer.integerField(1, id);
     writer.integerField(2, sequence);
     writer.integerField(3, consistency);
     writer.integerField(4, minZxid);
+    writer.integerField(6, nextWriteSequence);
     writer.append(operation, start, end);
   }
 
@@ -84,6 +86,8 @@ export interface SessionStarted {
   readonly readOnly: boolean;
   /** The maximum size of a client frame, in bytes. */
   readonly maxFrameBytes?: number;
+  /** True if the replica answers a resent read as of its original position. */
+  readonly ordersResentReads?: boolean;
 }
 
 /** Receives the items of a server frame, in order. */
@@ -114,6 +118,7 @@ function readStarted(reader: ByteReader): SessionStarted {
   let replica = 0;
   let readOnly = false;
   let maxFrameBytes = 0;
+  let ordersResentReads = false;
   while (reader.next()) {
     if (reader.key === 1 << 3) sessionId = reader.unsigned();
     else if (reader.key === ((2 << 3) | 2)) sessionSecret = reader.bytes();
@@ -124,6 +129,7 @@ function readStarted(reader: ByteReader): SessionStarted {
     else if (reader.key === 7 << 3) replica = reader.int32();
     else if (reader.key === 8 << 3) readOnly = reader.boolean();
     else if (reader.key === 9 << 3) maxFrameBytes = reader.int32();
+    else if (reader.key === 10 << 3) ordersResentReads = reader.boolean();
     else reader.skip();
   }
   return {
@@ -136,6 +142,7 @@ function readStarted(reader: ByteReader): SessionStarted {
     replica,
     readOnly,
     ...(maxFrameBytes > 0 && { maxFrameBytes }),
+    ...(ordersResentReads && { ordersResentReads }),
   };
 }
 

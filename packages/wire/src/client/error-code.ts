@@ -35,6 +35,7 @@ export const ErrorCode = {
   DATATOOLARGE: -1005,
   WRONGCLUSTER: -1006,
   LOCKEXPIRED: -1007,
+  READOVERTAKEN: -1008,
 } as const;
 
 export type ErrorName = keyof typeof ErrorCode;
@@ -97,6 +98,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   DATATOOLARGE: GrpcStatus.INVALID_ARGUMENT,
   WRONGCLUSTER: GrpcStatus.FAILED_PRECONDITION,
   LOCKEXPIRED: GrpcStatus.FAILED_PRECONDITION,
+  READOVERTAKEN: GrpcStatus.FAILED_PRECONDITION,
 };
 
 const nameByCode: ReadonlyMap<number, ErrorName> = new Map((Object.keys(ErrorCode) as ErrorName[]).map((name) => [ErrorCode[name], name]));

@@ -5,6 +5,8 @@ import { byOperationField, messageNameOf } from './operation-table';
 import type { OperationType } from './operation-table';
 import { emptyStat, readStatField } from './stat';
 import type { Stat } from './stat';
+import { readWatchEvent } from './watch';
+import type { DecodedEvent } from './watch';
 
 /** Operation result types and their encoding as fields of an Answer. */
 
@@ -346,10 +348,12 @@ export interface AnswerView {
   /** The offset at which the encoded result message starts, excluding its tag. The message ends at `resultEnd`. */
   resultStart: number;
   resultEnd: number;
+  /** The events that the request's watch has had since `zxid`, or null if there are none. Their byte fields are views of the frame. */
+  missedEvents: DecodedEvent[] | null;
 }
 
 export function newAnswerView(): AnswerView {
-  return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0 };
+  return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0, missedEvents: null };
 }
 
 /** Reads an Answer message into `answer`, up to the end of the reader's input. Sets `reader.failed` if the input is malformed. */
@@ -362,6 +366,7 @@ export function readAnswer(reader: ByteReader, answer: AnswerView): void {
   answer.resultField = 0;
   answer.resultStart = 0;
   answer.resultEnd = 0;
+  answer.missedEvents = null;
   while (reader.next()) {
     switch (reader.key) {
       case 1 << 3:
@@ -379,6 +384,13 @@ export function readAnswer(reader: ByteReader, answer: AnswerView): void {
       case 5 << 3:
         answer.retryAfterMs = reader.int32();
         break;
+      case (6 << 3) | 2: {
+        const outer = reader.enter();
+        const event = readWatchEvent(reader);
+        reader.leave(outer);
+        if (event !== null) (answer.missedEvents ??= []).push(event);
+        break;
+      }
       default: {
         const field = reader.key >>> 3;
         if ((reader.key & 7) === 2 && typeByField[field] !== undefined) {

@@ -20,6 +20,8 @@ export interface RequestView {
   minZxid: number;
   /** A write takes effect only while this session exists; 0 for no condition. */
   lockSessionId: number;
+  /** For a resent read: the sequence number of the first write that was sent after it, or 0. */
+  nextWriteSequence: number;
   /** The protobuf field number of the operation (an OperationField value), or 0 if the operation is missing or unknown. */
   operationField: number;
   operationStart: number;
@@ -53,6 +55,7 @@ const sharedRequest: RequestView = {
   consistency: 0,
   minZxid: 0,
   lockSessionId: 0,
+  nextWriteSequence: 0,
   operationField: 0,
   operationStart: 0,
   operationEnd: 0,
@@ -65,6 +68,7 @@ function readRequest(reader: ByteReader, request: RequestView): boolean {
   request.consistency = 0;
   request.minZxid = 0;
   request.lockSessionId = 0;
+  request.nextWriteSequence = 0;
   request.operationField = 0;
   request.operationStart = 0;
   request.operationEnd = 0;
@@ -84,6 +88,9 @@ function readRequest(reader: ByteReader, request: RequestView): boolean {
         break;
       case (5 << 3) | 0:
         request.lockSessionId = reader.unsigned();
+        break;
+      case (6 << 3) | 0:
+        request.nextWriteSequence = reader.unsigned();
         break;
       default: {
         const field = reader.key >>> 3;
@@ -234,6 +241,7 @@ export class SessionResponseBuilder {
     replica: number;
     readOnly?: boolean;
     maxFrameBytes?: number;
+    ordersResentReads?: boolean;
   }): void {
     const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
@@ -247,6 +255,7 @@ export class SessionResponseBuilder {
     writer.integerField(7, item.replica);
     writer.booleanField(8, item.readOnly === true);
     writer.integerField(9, item.maxFrameBytes ?? 0);
+    writer.booleanField(10, item.ordersResentReads === true);
     writer.endMessage(inner);
     writer.endMessage(outer);
   }

@@ -16,7 +16,7 @@ export class HistoryFeature implements ReplicaFeature {
   async beforeEngine({ retainedLog }: Stores): Promise<FeaturePorts> {
     this.recording = await HistoryRecording.open(this.core.configuration, retainedLog, this.core.logger);
     this.service = new HistoryService(this.core, this.recording);
-    return { history: this.recording.store, missedEvents: this.service.missedEvents };
+    return { history: this.recording.store, missedEvents: this.service.missedEvents, pastStates: this.service.pastStates };
   }
 
   serve(servers: Servers): void {

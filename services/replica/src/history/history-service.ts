@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EngineApi, MembershipCall, MissedEventsPort } from '@grove/engine';
+import type { EngineApi, MembershipCall, MissedEventsPort, PastStatesPort } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } from '@grove/wire';
 import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
@@ -15,6 +15,7 @@ import { inActiveScope } from '../process/fault-scope';
 import type { Core, Servers } from '../seam';
 import { mayHideUnder } from './hidden-paths';
 import { missedEventsPort } from './missed-events';
+import { pastStatesPort } from './past-states';
 import { PeerEvents } from './peer-events';
 import { peerEventsHandler } from './peer-events-handler';
 import { QueryCall, type CallPlan } from './query-call';
@@ -37,6 +38,7 @@ type Responses<Request> = (request: Request, call: MembershipCall) => CallPlan['
 export class HistoryService {
   /** For the engine, which is constructed after this service. */
   readonly missedEvents: MissedEventsPort;
+  readonly pastStates: PastStatesPort;
   private readonly configuration: Configuration;
   private readonly deps: QueryDeps;
   private readonly process: QueryProcess;
@@ -57,6 +59,7 @@ export class HistoryService {
         new Promise((done) => callRelay(address, request, timeoutMs, configuration.peer, clock, done, missedEventsPath)),
     });
     this.missedEvents = missedEventsPort(this.deps, peers);
+    this.pastStates = pastStatesPort(this.deps);
   }
 
   /** Serves the gRPC methods, and begins to exchange missed events with the other members. */

@@ -44,7 +44,6 @@ def connect_options(request: Json) -> Json:
         "cluster_id": request.get("clusterId"),
         "client_name": request.get("clientName"),
         # The `pipeline` call stands for an explicit pipeline, whose reads are strict. The asyncio style uses tasks.
-        "strict_read_order": True,
         "user": request.get("user"),
         "password": request.get("password"),
         "token": request.get("token"),

@@ -54,36 +54,63 @@ export const orderScenarios: Scenarios = {
     },
   ),
 
-  'P2: after a reconnect, a read fails instead of seeing a later write': needing(
+  'P2: after a reconnect, a read returns the state from before a later write': needing(
     'sessionStream',
-    async ({ admin, connect, network, root }) => {
-      const proxies = await network();
-      const client = await connect({ endpoints: proxies.endpoints });
-      const [path, unchanged] = [`${root}/payload`, `${root}/unchanged`];
-      await client.call('create', { path: unchanged, data: 'same' });
+    async ({ clusters: { foreign, signer }, connect, driver, network, root }) => {
+      // The main cluster has no history on disk. This one limits the request rate of each identity.
+      const proxies = await network(foreign.endpoints());
+      const client = await connect({ endpoints: proxies.endpoints, token: signer.token({ sub: `reader-${driver.name}` }) });
+      const other = await connect({ endpoints: foreign.endpoints(), token: signer.token({ sub: `worker-${driver.name}` }) });
+      const [path, result, unchanged] = [`${root}/payload`, `${root}/result`, `${root}/unchanged`];
+      await client.call('create', { path: unchanged, data: 'same', parents: true });
       for (const tasks of [false, true]) {
         await client.call('create', { path, data: 'payload' });
+        await client.call('put', { path: result, data: 'before' });
         void proxies.loseResponseTo('first request');
         const operations: PipelinedOperation[] = [
           { op: 'setData', path: root, data: 'first request' },
           { op: 'getData', path },
           { op: 'exists', path },
+          { op: 'getData', path: result },
           { op: 'getData', path: unchanged },
           { op: 'delete', path },
           { op: 'exists', path },
         ];
         const request = client.call('pipeline', { operations, tasks });
-        await eventually(() => admin.exists(path, { consistency: 'linearizable' }), null);
+        await eventually(async () => (await other.call('exists', { path })).stat, null);
+        // Another client reacts to the write, on an unrelated path.
+        await other.call('setData', { path: result, data: 'reaction' });
         proxies.cut();
         expect((await request).outcomes).toMatchObject([
           { result: {} },
-          { error: { name: 'OVERTAKEN', path } },
-          { error: { name: 'OVERTAKEN', path } },
+          { result: { data: 'payload' } },
+          { result: { stat: { version: 0 } } },
+          { result: { data: 'before' } },
           { result: { data: 'same' } },
           { result: {} },
           { result: { stat: null } },
         ]);
       }
+    },
+  ),
+
+  'P2: without a history, a resent read fails instead of showing a later write': needing(
+    'sessionStream',
+    async ({ admin, connect, network, root }) => {
+      const proxies = await network();
+      const client = await connect({ endpoints: proxies.endpoints });
+      const path = `${root}/payload`;
+      await client.call('create', { path, data: 'payload' });
+      void proxies.loseResponseTo('first request');
+      const operations: PipelinedOperation[] = [
+        { op: 'setData', path: root, data: 'first request' },
+        { op: 'getData', path },
+        { op: 'delete', path },
+      ];
+      const request = client.call('pipeline', { operations, tasks: true });
+      await eventually(() => admin.exists(path, { consistency: 'linearizable' }), null);
+      proxies.cut();
+      expect((await request).outcomes).toMatchObject([{ result: {} }, { error: { name: 'OVERTAKEN', path } }, { result: {} }]);
     },
   ),
 

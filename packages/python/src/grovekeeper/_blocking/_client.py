@@ -332,7 +332,6 @@ def connect(
     timeout: float = 30,
     connect_timeout: float = 10,
     session_timeout: float = 10,
-    strict_read_order: bool = False,
 ) -> Client:
     """Connects to a cluster, and verifies the cluster ID and the credentials.
 
@@ -357,9 +356,6 @@ def connect(
         connect_timeout: Seconds for which `connect` waits for a replica.
         session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
             The server clamps the value, by default to between 4 and 40.
-        strict_read_order: Treat every read like a pipelined one, which raises ReadOvertakenError after a reconnect if
-            it may show a state from after any later write of this client. By default, a coroutine's read raises it
-            only if that write can itself have changed the result, and a blocking read never does.
 
     Raises:
         ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet, and in a
@@ -378,7 +374,6 @@ def connect(
         tls=tls,
         timeout=timeout,
         session_timeout=session_timeout,
-        strict_read_order=strict_read_order,
     )
     connection = Connection(settings)
     client = Client(connection)

@@ -172,9 +172,8 @@ class Connection(Cluster):
         return write
 
     def mark_awaited(self, exchange: Exchange, calls_overlap: bool) -> None:
-        """Relaxes the order of a request that its caller waits for. Concurrent callers are usually independent."""
-        exchange.is_strict = self.settings.strict_read_order and not exchange.is_write
-        exchange.is_ordered &= calls_overlap or exchange.is_strict
+        """Relaxes the order of a request that its caller waits for. Blocking calls have no order among themselves."""
+        exchange.is_ordered &= calls_overlap
 
     def submit(self, exchange: Exchange) -> None:
         """Safe in any thread."""

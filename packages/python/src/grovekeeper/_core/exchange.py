@@ -110,7 +110,7 @@ class Exchange(Request):
         repeated = copy.copy(self)
         repeated.finished, repeated.is_settled, repeated.answer, repeated.on_finish = False, False, None, None
         repeated.sequence, repeated.retries = 0, self.retries + 1
-        repeated.overtaken_by = ()
+        repeated.next_write_sequence = 0
         return repeated
 
     def _failure(self) -> errors.GroveError:

@@ -44,6 +44,7 @@ class ErrorCode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ERROR_CODE_DATATOOLARGE: _ClassVar[ErrorCode]
     ERROR_CODE_WRONGCLUSTER: _ClassVar[ErrorCode]
     ERROR_CODE_LOCKEXPIRED: _ClassVar[ErrorCode]
+    ERROR_CODE_READOVERTAKEN: _ClassVar[ErrorCode]
 
 class NodeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -116,6 +117,7 @@ ERROR_CODE_LISTTOOLONG: ErrorCode
 ERROR_CODE_DATATOOLARGE: ErrorCode
 ERROR_CODE_WRONGCLUSTER: ErrorCode
 ERROR_CODE_LOCKEXPIRED: ErrorCode
+ERROR_CODE_READOVERTAKEN: ErrorCode
 NODE_KIND_UNSPECIFIED: NodeKind
 NODE_KIND_PERSISTENT: NodeKind
 NODE_KIND_EPHEMERAL: NodeKind
@@ -842,12 +844,13 @@ class CloseResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "consistency", "min_zxid", "lock_session_id", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "sequence", "consistency", "min_zxid", "lock_session_id", "next_write_sequence", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     MIN_ZXID_FIELD_NUMBER: _ClassVar[int]
     LOCK_SESSION_ID_FIELD_NUMBER: _ClassVar[int]
+    NEXT_WRITE_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
     SET_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -879,6 +882,7 @@ class Request(_message.Message):
     consistency: Consistency
     min_zxid: int
     lock_session_id: int
+    next_write_sequence: int
     create: CreateRequest
     delete: DeleteRequest
     set_data: SetDataRequest
@@ -905,7 +909,7 @@ class Request(_message.Message):
     who_am_i: WhoAmIRequest
     list_quotas: ListQuotasRequest
     get_subtree: GetSubtreeRequest
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., lock_session_id: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., lock_session_id: _Optional[int] = ..., next_write_sequence: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
 
 class OpenSession(_message.Message):
     __slots__ = ("timeout_ms", "allow_read_only")
@@ -974,7 +978,7 @@ class Item(_message.Message):
     def __init__(self, started: _Optional[_Union[SessionStarted, _Mapping]] = ..., answer: _Optional[_Union[Answer, _Mapping]] = ..., event: _Optional[_Union[WatchEvent, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., bookmark: _Optional[_Union[Bookmark, _Mapping]] = ..., ended: _Optional[_Union[SessionEnded, _Mapping]] = ...) -> None: ...
 
 class SessionStarted(_message.Message):
-    __slots__ = ("session_id", "session_secret", "timeout_ms", "generation", "last_sequence", "zxid", "replica", "read_only", "max_frame_bytes")
+    __slots__ = ("session_id", "session_secret", "timeout_ms", "generation", "last_sequence", "zxid", "replica", "read_only", "max_frame_bytes", "orders_resent_reads")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     SESSION_SECRET_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -984,6 +988,7 @@ class SessionStarted(_message.Message):
     REPLICA_FIELD_NUMBER: _ClassVar[int]
     READ_ONLY_FIELD_NUMBER: _ClassVar[int]
     MAX_FRAME_BYTES_FIELD_NUMBER: _ClassVar[int]
+    ORDERS_RESENT_READS_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     session_secret: bytes
     timeout_ms: int
@@ -993,15 +998,17 @@ class SessionStarted(_message.Message):
     replica: int
     read_only: bool
     max_frame_bytes: int
-    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: bool = ..., max_frame_bytes: _Optional[int] = ...) -> None: ...
+    orders_resent_reads: bool
+    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: bool = ..., max_frame_bytes: _Optional[int] = ..., orders_resent_reads: bool = ...) -> None: ...
 
 class Answer(_message.Message):
-    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "missed_events", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     ZXID_FIELD_NUMBER: _ClassVar[int]
     CODE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     RETRY_AFTER_MS_FIELD_NUMBER: _ClassVar[int]
+    MISSED_EVENTS_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
     SET_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -1033,6 +1040,7 @@ class Answer(_message.Message):
     code: ErrorCode
     message: str
     retry_after_ms: int
+    missed_events: _containers.RepeatedCompositeFieldContainer[WatchEvent]
     create: CreateResponse
     delete: DeleteResponse
     set_data: SetDataResponse
@@ -1059,7 +1067,7 @@ class Answer(_message.Message):
     who_am_i: WhoAmIResponse
     list_quotas: ListQuotasResponse
     get_subtree: GetSubtreeResponse
-    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., missed_events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
 
 class WatchEvent(_message.Message):
     __slots__ = ("type", "path", "zxid", "cursor", "data", "stat", "previous_data", "data_absent", "previous_data_absent", "no_data", "no_previous_data")

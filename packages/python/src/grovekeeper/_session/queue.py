@@ -65,12 +65,8 @@ class Request:
     """Marks a request that belongs to one connection, and is not resent."""
     is_ordered = False
     """True if the caller may issue further requests before this one has finished, and relies on their order."""
-    is_strict = False
-    """True for a pipelined request. A strict read must predate all later writes, and not only the related ones."""
-    preceding_zxid = 0
-    """For a read that is resent: a zxid that precedes all later writes of the client."""
-    overtaken_by: tuple[tuple[str, str], ...] = ()
-    """For an ordered read that is resent: the kinds and path prefixes of later writes that may have been applied."""
+    next_write_sequence = 0
+    """For an ordered read that is resent: the sequence number of the first write that was sent after it, if any."""
     on_finish: Callable[[], object] | None = None
     finished = False
     answer: pb.Answer | None = None

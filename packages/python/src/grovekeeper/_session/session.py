@@ -15,7 +15,6 @@ from .._errors import (
 )
 from .._proto import coordination_pb2 as pb
 from .._types import State
-from .overtaking import mark_overtaken, predates_later_writes
 from .queue import Queue, Request, without_withdrawn
 from .state import SessionState
 from .watches import Watches
@@ -23,10 +22,7 @@ from .writer import Writer
 
 _NOT_EXECUTED = (pb.ERROR_CODE_GAP, pb.ERROR_CODE_SESSIONMOVED, pb.ERROR_CODE_CONNECTIONLOSS)
 _NOT_SYNCED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_BADARGUMENTS)
-_OVERTAKEN = (
-    "the connection was lost before the read was answered, and a later write was already applied, so the value from "
-    "before that write is no longer available; to be sure to get it, wait for the read before you write"
-)
+_OVERTAKEN = "the session expired before the read was answered, and a later write may have been applied"
 _READ_ONLY_AFTER = 2
 """The number of failed connections after which a replica without a leader is accepted."""
 
@@ -50,7 +46,6 @@ class Session(SessionState):
         super().__init__(queue, timeout, wake)
         self.id = 0
         self.secret = b""
-        self._last_write_zxid = 0
         self.watches = Watches(self)
         self.token: str | None = None
         self.is_ready = False
@@ -155,12 +150,14 @@ class Session(SessionState):
         self._writer, self.control, self.last_error = None, None, error
         self.is_ready = self._is_restore_sent = self.watches.is_restored = False
         self._failures += not isinstance(error, RetirementError)
-        for request in self.in_flight:
-            if not request.overtaken_by:
-                request.preceding_zxid = self.zxid
         unanswered = chain(self.in_flight, self.resend)
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
         self.in_flight = deque()
+        next_write = 0
+        for request in reversed(self.resend):
+            next_write = request.sequence or next_write
+            if request.is_ordered and not request.is_write:
+                request.next_write_sequence = next_write
         self.queue.peek(None, now)
         if not isinstance(error, SessionExpiredError):
             self.on_state(now)
@@ -190,11 +187,13 @@ class Session(SessionState):
     def expire(self, error: GroveError, now: float) -> None:
         """Records that the cluster has ended the session, which must be disconnected. None of its writes can follow."""
         self.on_loss(error)
-        mark_overtaken(self.resend, self.sequence)
         for request in self.resend:
             if request.sequence:
                 request.finish(None, error)
                 request.is_settled = True
+            elif request.next_write_sequence:
+                # The position of the later write was known only to the session.
+                request.finish(None, ReadOvertakenError(_OVERTAKEN))
         self.resend = deque(request for request in self.resend if not request.finished)
         if self._renewable:
             self._start_over()
@@ -280,7 +279,6 @@ class Session(SessionState):
             self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:
             self._failures, self.last_error, self._has_expired = 0, None, False
-            mark_overtaken(self.resend, started.last_sequence)
             if not self.id:
                 self.id, self.secret = started.session_id, started.session_secret
         self.on_state(now)
@@ -321,16 +319,11 @@ class Session(SessionState):
         self._writer.bytes_in_flight -= len(request.operation)
         if request.sequence:
             self.acknowledged, request.is_settled = request.sequence, True
-            self._last_write_zxid = self._last_write_zxid if code else zxid
         elif request.syncs and code not in _NOT_SYNCED:
             self.queue.syncs_done = max(self.queue.syncs_done, request.syncs)
         self.monitor.was_used = True
         self._observe(zxid)
         self.watches.advance(zxid)
-        if request.overtaken_by and request.is_ordered and not self._predates_later_writes(request, answer):
-            request.finish(None, ReadOvertakenError(_OVERTAKEN))
+        if code == pb.ERROR_CODE_READOVERTAKEN:
+            request.finish(None, ReadOvertakenError(answer.message))
         request.finish(answer)
-
-    def _predates_later_writes(self, read: Request, answer: pb.Answer) -> bool:
-        # Answers arrive in order, so every write that has been answered was issued before the read.
-        return predates_later_writes(read, answer, max(read.preceding_zxid, self._last_write_zxid))

@@ -25,6 +25,7 @@ answer. Otherwise the placeholder uses up the sequence number, and fails."""
 # These fields are written by hand, so that a request is encoded once and a resend only copies bytes.
 _REQUESTS, _ACKNOWLEDGED = b"\x1a", b"\x20"
 _ID, _SEQUENCE, _LINEARIZABLE, _MIN_ZXID, _LOCK_SESSION_ID = b"\x08", b"\x10", b"\x18\x02", b"\x20", b"\x28"
+_NEXT_WRITE_SEQUENCE = b"\x30"
 
 
 class Writer:
@@ -83,8 +84,6 @@ class Writer:
                 return None
         if session.monitor.is_read_only:
             is_local = not (request.is_write or request.needs_leader or self._is_linearizable(request))
-            # This replica does not know which writes have been applied, so it could show a later one.
-            is_local = is_local and not (request.is_ordered and session.has_writes)
             return source if is_local and max(request.min_zxid, queue.main.zxid) <= session.zxid else None
         if request.is_write and not request.sequence and now >= session.monitor.valid_until:
             # If the session has expired, sending the write would only make its outcome unknown.
@@ -114,6 +113,9 @@ class Writer:
         if self._is_linearizable(request):
             request.syncs = queue.syncs_requested
             header += _LINEARIZABLE
-        if request.min_zxid > session.zxid or queue.main.zxid > session.zxid:
+        if request.next_write_sequence:
+            # What the client has seen since that write is no lower bound for the read.
+            header += _NEXT_WRITE_SEQUENCE + varint(request.next_write_sequence) + _MIN_ZXID + varint(request.min_zxid)
+        elif request.min_zxid > session.zxid or queue.main.zxid > session.zxid:
             header += _MIN_ZXID + varint(max(request.min_zxid, queue.main.zxid))
         return header

@@ -25,7 +25,7 @@ class Pending(Generic[T]):
     def __init__(
         self, connection: Connection, exchange: Exchange, decode: Callable[[pb.Answer], T], _is_ordered: bool = True
     ) -> None:
-        exchange.is_ordered, exchange.is_strict = _is_ordered, True
+        exchange.is_ordered = _is_ordered
         self._connection = connection
         self._exchange = exchange
         self._decode = decode
@@ -77,7 +77,7 @@ class Pipeline:
 
     All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
     A pipelined request is not repeated after ThrottledError, because it would then follow the later ones.
-    A read raises ReadOvertakenError instead of returning the effect of a later write, which a failover can cause.
+    A read never returns the effect of a later write, even after a failover.
     """
 
     def __init__(self, connection: Connection) -> None:

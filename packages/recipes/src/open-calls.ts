@@ -1,5 +1,5 @@
-/** Tracks the calls that take several requests to write, such as `Queue.put`, so that `close` can let them finish. */
-export class OpenWrites {
+/** Tracks running calls, so that `close` can let them finish. */
+export class OpenCalls {
   private readonly calls = new Set<Promise<unknown>>();
 
   /** Returns a promise with the outcome of `call`, which stays unhandled if the caller ignores it. */
@@ -10,6 +10,11 @@ export class OpenWrites {
 
   get isEmpty(): boolean {
     return this.calls.size === 0;
+  }
+
+  /** Resolves after the calls that have started so far have ended. */
+  async ended(): Promise<void> {
+    await Promise.allSettled(this.calls);
   }
 
   /** Waits for the calls that have started so far. Gives up, and returns false, if none of them ends during one `pause`. */
