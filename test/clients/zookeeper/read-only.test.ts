@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { repositoryRoot } from '../../cluster/repository';
+import { withCluster } from '../../cluster/with-cluster';
+import { pythonWith } from '../python-environment';
+import { runProgram } from './run-program';
+
+const HERE = join(repositoryRoot, 'test', 'clients', 'zookeeper');
+const kazoo = pythonWith(join(HERE, 'requirements.txt'));
+
+if ('missing' in kazoo) test.skip(`kazoo enters read-only mode (${kazoo.missing})`, () => undefined);
+else {
+  test.each(['leader', 'follower'] as const)(
+    'P13 kazoo enters read-only mode within 6 s if only the %s remains',
+    (role) =>
+      withCluster({ name: `kazoo-read-only-${role}`, zooKeeper: true }, async (cluster) => {
+        const survivor = await cluster[role]();
+        const pids = [1, 2, 3].filter((id) => id !== survivor).map((id) => String(cluster.pid(id)));
+        const args = [join(HERE, 'kazoo_read_only.py'), cluster.zooKeeperEndpoints()[survivor - 1] ?? '', ...pids];
+        const ended = await runProgram({ file: kazoo.python, args });
+        expect(ended).toMatchObject({ code: 0, output: expect.stringContaining('read-only after') as unknown });
+      }),
+    60_000,
+  );
+}
