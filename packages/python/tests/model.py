@@ -104,6 +104,7 @@ class Cluster:
             for zxid in range(position_of(cursor)[0] if cursor else request.set_watches.relative_zxid, stream.zxid):
                 self._send_event(stream, zxid + 1)
         stream.is_watching |= kind in ("set_watches", "add_watch")
-        value = self.value_at(stream.zxid)
+        zxid = session.zxids.get(request.next_write_sequence, stream.zxid + 1) - 1
+        value = self.value_at(zxid)
         found = pb.GetDataResponse(data=b"%d" % value, stat=pb.Stat(mzxid=self.log.index(value)))
-        return pb.Answer(zxid=stream.zxid, get_data=found)
+        return pb.Answer(zxid=zxid, get_data=found)

@@ -38,7 +38,7 @@ test('P7: a session that has missed more values than its backlog may hold gets t
   write(WRITES);
   for (let step = 0; step < 100 && client.answers.length === 0; step += 1) {
     backlogBytes = 0;
-    stream.drained();
+    stream.drained?.();
     cluster.clock.run(10);
   }
   expect(client.answers.map(({ code }) => code)).toEqual([0]);
