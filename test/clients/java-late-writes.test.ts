@@ -55,11 +55,25 @@ async function start(limits: object, sessionTimeoutMs = 30_000): Promise<Stage> 
   });
   const endpoints = cluster.endpoints();
   const [admin, network] = await Promise.all([connect({ endpoints }), ClientNetwork.start(endpoints)]);
-  cleanups.push(() => Promise.all([admin.close().then(() => cluster.close()), network.close()]));
+  cleanups.push(
+    () => cluster.close(),
+    () => admin.close(),
+    () => network.close(),
+  );
   const client = await driver.connect({ endpoints: network.endpoints, sessionTimeoutMs });
   cleanups.push(() => client.call('close', {}));
   await Promise.all(['/items', '/other'].map((path) => admin.create(path, '')));
   return { endpoints, admin, network, client };
+}
+
+/** Resolves once the client has sent the marker. Resets the current connections, because only new ones are tapped. */
+function markerIsSent(network: ClientNetwork): Promise<void> {
+  return new Promise((resolve) => {
+    network.tap = () => (bytes) => {
+      if (bytes.includes('marker')) resolve();
+    };
+    network.cut();
+  });
 }
 
 async function smallWrites({ endpoints }: Stage, count = 2 * FEW_IDS.REQUEST_IDS_MAX): Promise<void> {
@@ -115,8 +129,7 @@ testWithJava('P12: a write that outlasts its lock fails with LOCKEXPIRED, and la
   const { admin, client, network } = await start({}, 4_000);
   await client.open('lock', { path: '/items' });
   const deliver = network.delayRequest('marker');
-  const arrived = new Promise((resolve) => (network.tap = () => (bytes) => void (bytes.includes('marker') && resolve(null))));
-  network.cut();
+  const arrived = markerIsSent(network);
   const writing = client.call('put', { path: '/other', data: 'marker' });
   await arrived;
   network.partition();
@@ -131,8 +144,7 @@ testWithJava('P12: a release waits for a write that another thread began under t
   const { admin, client, network } = await start({});
   const lock = await client.open('lock', { path: '/items' });
   network.delayRequest('marker');
-  const arrived = new Promise((resolve) => (network.tap = () => (bytes) => void (bytes.includes('marker') && resolve(null))));
-  network.cut();
+  const arrived = markerIsSent(network);
   const writing = client.call('put', { path: '/other', data: 'marker' });
   await arrived;
   await lock.ask('release');

@@ -161,6 +161,19 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: caller?.identities ?? [] });
   }
 
+  authenticateInSession(
+    _session: unknown,
+    caller: Caller | undefined,
+    credentials: unknown,
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void {
+    this.authenticate(caller, credentials, done);
+  }
+
+  ephemeralsOf(): readonly string[] {
+    return [];
+  }
+
   terminateSession(_sessionId: number, _force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void {
     done({ ok: true, value: { waitMs: 0 } });
   }

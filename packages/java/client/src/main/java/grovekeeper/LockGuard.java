@@ -13,7 +13,7 @@ final class LockGuard {
     /** The locks and registrations that have neither been released nor reported as lost. */
     final Set<Lock> held = ConcurrentHashMap.newKeySet();
 
-    private final Set<CompletableFuture<Void>> running = ConcurrentHashMap.newKeySet();
+    private final Set<Write> running = ConcurrentHashMap.newKeySet();
 
     /** A write, from the application's call until that call ends. */
     final class Write implements AutoCloseable {
@@ -24,7 +24,7 @@ final class LockGuard {
 
         private Write() {
             // In this order, a concurrent release either waits for the write, or has ended its lock before the write.
-            running.add(ended);
+            running.add(this);
             lockSessionId = held.stream()
                     .filter(lock -> lock.claim.isLock())
                     .mapToLong(lock -> lock.claim.sessionId())
@@ -34,7 +34,7 @@ final class LockGuard {
 
         @Override
         public void close() {
-            running.remove(ended);
+            running.remove(this);
             ended.complete(null);
         }
     }
@@ -45,8 +45,8 @@ final class LockGuard {
 
     /** Waits until each write that has begun so far has a result, or has been abandoned. */
     void awaitWrites(Deadline deadline) throws InterruptedException {
-        for (var ended : List.copyOf(running)) {
-            deadline.await(ended);
+        for (Write write : List.copyOf(running)) {
+            deadline.await(write.ended);
         }
     }
 
