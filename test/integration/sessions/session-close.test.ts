@@ -63,7 +63,7 @@ test('TerminateSession responds after the session has ended', async () => {
   await using admin = await connect({ endpoints: cluster.endpoints() });
   await using owner = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
   await owner.create('/owned', '', { ephemeral: true });
-  const credentials = superuser.auth.map(({ scheme, credential }) => ({ scheme, credential: btoa(String(credential)) }));
+  const credentials = superuser.auth.map(({ scheme, credential }) => ({ scheme, credential: btoa(credential) }));
   const response = await fetch(`http://${cluster.endpoint(1)}/grove.v1.MaintenanceService/TerminateSession`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
