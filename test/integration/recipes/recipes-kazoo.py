@@ -17,8 +17,8 @@ class Commands:
         # Kept between commands: a LockingQueue creates its directories only on first use.
         self.queues: dict = {}
 
-    def acquire(self, kind: str, path: str, patterns: list, blocking: bool) -> bool:
-        self.lock = getattr(self.client, kind)(path, "python", extra_lock_patterns=patterns)
+    def acquire(self, kind: str, path: str, blocking: bool) -> bool:
+        self.lock = getattr(self.client, kind)(path, "python")
         return self.lock.acquire(blocking=blocking)
 
     def release(self) -> bool:

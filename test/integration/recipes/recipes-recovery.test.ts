@@ -33,7 +33,7 @@ function open(credential: Auth['credential'] = `ann:${password}`): Promise<Recip
   return connectRecipes({ endpoints: cluster.endpoints(), auth: [{ scheme: 'password', credential } as Auth] });
 }
 
-function closeSession({ client }: Recipes): Promise<void> {
+function closeSession({ client }: Recipes): Promise<unknown> {
   return terminateSession(cluster.endpoint(1), client.sessionId, { auth: superuser.auth, force: true });
 }
 
