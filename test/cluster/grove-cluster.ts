@@ -30,6 +30,8 @@ export interface ReplicaStatus {
   readonly memoryBytes: number;
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;
+  readonly featureLevel: number;
+  readonly importPhase?: string;
   readonly version: string;
   readonly pid: number;
   readonly ready: boolean;

@@ -57,6 +57,8 @@ export const codes = {
   LISTTOOLONG: [-1004, Grpc.RESOURCE_EXHAUSTED],
   DATATOOLARGE: [-1005, Grpc.INVALID_ARGUMENT],
   WRONGCLUSTER: [-1006, Grpc.FAILED_PRECONDITION],
+  LOCKEXPIRED: [-1007, Grpc.FAILED_PRECONDITION],
+  READOVERTAKEN: [-1008, Grpc.FAILED_PRECONDITION],
 } as const satisfies Record<string, readonly [number, number]>;
 
 export type Code = keyof typeof codes;

@@ -110,6 +110,8 @@ const unreachable: Partial<Record<Code, readonly (readonly [reason: string, of: 
   RUNTIMEINCONSISTENCY: [['reported only for sub-operations after the one that failed', () => true]],
   DATAINCONSISTENCY: [['reserved for ZooKeeper compatibility: on corruption, a replica exits or repairs itself from peers', () => true]],
   WRONGCLUSTER: [['rejects a whole call before its operation is read; cluster-id.test.ts covers that', () => true]],
+  LOCKEXPIRED: [["fails any write before it is executed; the engine's request-ids.test.ts covers that", () => true]],
+  READOVERTAKEN: [['returned only for a read that is resent after a reconnect; overtaken-reads.test.ts covers that', () => true]],
   REQUESTTIMEOUT: [['reserved for ZooKeeper compatibility', () => true]],
   NEWCONFIGNOQUORUM: [['returned only by membership changes', () => true]],
   RECONFIGINPROGRESS: [['returned only by membership changes', () => true]],

@@ -91,8 +91,8 @@ describe('reconnecting to another replica', () => {
   test.each<[string, Operation, Operation, Outcome, number, Rule[]]>([
     ['must not return NONODE after its own later delete', remove, create('/b'), {}, ErrorCode.NONODE, ['session order']],
     ['must not return a Stat that is newer than its own later write', create('/b'), set('/r', ''), { stat: newStat }, 0, ['session order']],
-    ['may return an unchanged znode', create('/b'), create('/c'), { data: '' }, 0, []],
-    ["may return NONODE after another client's delete", create('/b'), remove, {}, ErrorCode.NONODE, []],
+    ['must have an earlier zxid even for an unchanged znode', create('/b'), create('/c'), { data: '' }, 0, ['session order']],
+    ["must not show another client's reaction to its write", create('/b'), remove, {}, ErrorCode.NONODE, ['session order']],
   ])('a resent read %s', (_, own, other, outcome, code, broken) => {
     const script = new Script().withRoot();
     const [before, write] = [script.call(1, read('/r')), script.call(1, own)];

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { isValidCredential } from './credentials';
 import { describe, isWrite, type Call, type History, type Write } from './history';
-import { observeReads, readsOvertakenBy } from './later-writes';
+import { readsOvertakenBy } from './later-writes';
 import { Model, type Caller, type ModelChange, type ModelResponse } from './model';
 import { difference, writeStatusOf, isAnsweredRead } from './outcome';
 import { pageDifference } from './page';
@@ -116,11 +116,9 @@ class Replay {
 
   /** Applies a write to the model, and checks that no earlier read of its session shows it. */
   private apply(write: Call, zxid: number): ModelResponse {
-    const caller = this.callerOf(write);
-    const readsShowingWrite = observeReads(this.model, readsOvertakenBy(this.history, write, zxid), caller, zxid);
-    const response = this.model.apply(write.operation as Exclude<Write, { type: 'close' }>, zxid, caller);
-    for (const read of readsShowingWrite()) this.report('session order', `${describe(read)} shows the later ${describe(write)}`);
-    return response;
+    for (const read of readsOvertakenBy(this.history, write, zxid))
+      this.report('session order', `${describe(read)} was answered from a state after the later ${describe(write)}`);
+    return this.model.apply(write.operation as Exclude<Write, { type: 'close' }>, zxid, this.callerOf(write));
   }
 
   private compareRead(call: Call): void {

@@ -150,10 +150,10 @@ async function expectRemovals(cluster: GroveCluster, state: RecordedState): Prom
 
 // Starting a cluster costs more than most checks, so all checks of a recording share one.
 describe.each(RELEASES)('data stored by release $commit', (release) => {
-  test.each([
+  test.each<[string, number, boolean]>([
     ['alone.br', 1, false],
     ['three.br', 3, false],
-    ...(release.featureLevel < FEATURE_LEVEL_MIN ? [['three.br', 3, true] as const] : []),
+    ...(release.featureLevel < FEATURE_LEVEL_MIN ? [['three.br', 3, true] as [string, number, boolean]] : []),
   ])(
     'opens intact and keeps working: %s with %i replicas, crash during the raise: %s',
     async (pack, replicas, crashes) => {

@@ -67,7 +67,7 @@ test('P2: every kind of resent read returns what it would have returned before a
           client.getAcl(path),
           client.getAllChildrenNumber(path),
           client.getSubtree(path),
-          client.getSubtree(path, { maxDepth: 1, withoutData: true }),
+          client.getSubtree(path, { maxDepth: 1, withData: false }),
         ].map((read) => read.catch((error: unknown) => (error as Error).message.split(':')[0])),
       ),
       client.getEphemerals('/kinds/o'),

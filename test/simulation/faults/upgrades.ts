@@ -45,7 +45,7 @@ export class Upgrades {
   versionAtStart(replica: number): Pick<EngineOptions, 'featureLevel' | 'featureLevelMin'> {
     const level = (this.wronglyDowngraded.delete(replica) ? this.plan.upgrade?.from : this.supported.get(replica)) ?? FEATURE_LEVEL_NEWEST;
     this.running.set(replica, level);
-    return { featureLevel: level, featureLevelMin: level < FEATURE_LEVEL_MIN ? 0 : FEATURE_LEVEL_MIN };
+    return { featureLevel: level, featureLevelMin: Math.min(level, FEATURE_LEVEL_MIN) };
   }
 
   /** Starts the upgrade scenario, with all replicas on the previous version. */
