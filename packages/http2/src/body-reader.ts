@@ -17,10 +17,7 @@ export class BodyReader {
     private readonly budget: ReassemblyShare,
   ) {}
 
-  /**
-   * Appends received data to the body.
-   * @throws ProtocolError if the memory budget for partial messages is exhausted and this connection uses a large share of that budget
-   */
+  /** Appends received data to the body. */
   take(part: Buffer): void {
     if (this.isOver) return;
     const length = this.length + part.length;

@@ -8,6 +8,7 @@ import { flag, FRAME_HEAD_BYTES, frameType, numberFrame, PREFACE, setting, small
 import { encodeHeaders } from './header-codec';
 import type { Headers } from './header-fields';
 import { errorCode } from './protocol-error';
+import { ReassemblyBudget } from './reassembly-budget';
 
 const options: ConnectionOptions = {
   receiveWindowBytes: 1024 * 1024,
@@ -584,7 +585,7 @@ describe('handcrafted frames', () => {
   });
 
   test('limits the memory of partial messages across connections and releases it when they end', async () => {
-    const budget = { bytes: 0, bytesMax: 100_000 };
+    const budget = new ReassemblyBudget(80_000);
     const echo = new Echo({ unfinished: budget, preallocatedBytesMax: 1_000 });
     const port = await echo.listen();
     const [first, second] = [await raw(port), await raw(port)];
@@ -595,12 +596,6 @@ describe('handcrafted frames', () => {
     second.socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, begun)]));
     await until(() => echo.calls[1]?.words.includes('lost') === true);
     expect(echo.closed).toEqual([]);
-    // When the memory budget for partial messages is exhausted, a connection that uses a large share of the budget is closed.
-    const third = await raw(port);
-    third.socket.write(Buffer.concat([PREFACE, call(1), call(3), smallFrame(frameType.data, 0, 1, begun.subarray(0, 1_000))]));
-    third.socket.write(smallFrame(frameType.data, 0, 3, begun));
-    await until(() => third.isClosed());
-    expect(echo.closed).toEqual(['too much memory held by partially received messages']);
     first.socket.write(numberFrame(frameType.rstStream, 1, 8));
     await until(() => budget.bytes === 0);
     // Completing a message also releases the memory that the message reserved from the budget.
@@ -609,6 +604,22 @@ describe('handcrafted frames', () => {
     );
     await until(() => echo.calls.at(-1)?.messages.length === 1);
     expect(budget.bytes).toBe(0);
+  });
+
+  test('large senders take turns if their messages do not fit in the budget together, and none is refused', async () => {
+    const budget = new ReassemblyBudget(2_000_000);
+    const echo = new Echo({ unfinished: budget, preallocatedBytesMax: 1_000, receiveWindowBytes: 1_000_000, messageBytesMax: 1_000_000 });
+    const port = await echo.listen();
+    const senders = await Promise.all(Array.from({ length: 10 }, () => raw(port)));
+    const message = Buffer.concat([Buffer.of(0, 0, 8, 0, 0), Buffer.alloc(0x80000)]);
+    for (const { socket } of senders)
+      socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, message.subarray(0, 60_000))]));
+    await until(() => budget.holders.size === senders.length);
+    for (const { socket } of senders)
+      for (let at = 60_000; at < message.length; at += 60_000)
+        socket.write(smallFrame(frameType.data, 0, 1, message.subarray(at, at + 60_000)));
+    await until(() => echo.calls.every(({ messages }) => messages.length === 1));
+    expect([echo.closed, budget.bytes]).toEqual([[], 0]);
   });
 
   test('tolerates frames on a recently reset stream and still decodes their headers', async () => {

@@ -163,7 +163,7 @@ export class Connection implements FrameEvents, Reader {
     private readonly events: ConnectionEvents,
   ) {
     this.outbox = new Outbox(socket);
-    this.reassembly = new ReassemblyShare(options.unfinished ?? null);
+    this.reassembly = new ReassemblyShare(options.unfinished ?? null, this.hold);
     this.reader = new FrameReader(this, options.frameBytesMax ?? FRAME_BYTES_MAX);
     this.prefaceLeft = role === 'server' ? PREFACE : PREFACE.subarray(PREFACE.length);
     this.lastCall = role === 'server' ? 0 : -1;
@@ -587,7 +587,7 @@ export class Connection implements FrameEvents, Reader {
     const nowMs = performance.now();
     this.resets = Math.min(RESETS_MAX, this.resets + ((nowMs - this.resetsMs) * RESETS_PER_SECOND) / 1_000) - 1;
     this.resetsMs = nowMs;
-    if (this.resets < 0) throw new ProtocolError(errorCode.enhanceYourCalm, 'too many stream resets');
+    if (this.resets < 0) throw new ProtocolError(errorCode.protocolError, 'too many stream resets');
   }
 
   private onWindowUpdate(stream: number, bytes: number): void {

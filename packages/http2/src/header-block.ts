@@ -57,5 +57,5 @@ export class HeaderBlock {
 }
 
 function tooMany(): ProtocolError {
-  return new ProtocolError(errorCode.enhanceYourCalm, 'too many header fields');
+  return new ProtocolError(errorCode.protocolError, 'too many header fields');
 }

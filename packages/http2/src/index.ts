@@ -6,7 +6,7 @@ export { constantHeaders } from './header-codec';
 export { type HeaderField, type Headers } from './header-fields';
 export { ReadScheduler } from './read-scheduler';
 export { errorCode, ProtocolError, INVALID_PREFACE } from './protocol-error';
-export { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';
+export { ReassemblyBudget, ReassemblyShare } from './reassembly-budget';
 export { allowsKeyUsage } from './key-usage';
 export { trustAnchors } from './trust-anchors';
 export { addressDemoter, demoteAddress, dialOptions, knownAddresses, lookupProblem, refreshHost, resolveHost } from './name-cache';

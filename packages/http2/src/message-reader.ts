@@ -59,10 +59,7 @@ export class MessageReader {
     this.isOver = true;
   }
 
-  /**
-   * Parses received data and delivers each complete message.
-   * @throws ProtocolError if the memory budget for partial messages is exhausted and this connection uses a large share of that budget
-   */
+  /** Parses received data and delivers each complete message. */
   take(part: Buffer): void {
     let at = 0;
     while (at < part.length && !this.isOver) {
@@ -93,7 +90,7 @@ export class MessageReader {
       this.events.onMessage(part.subarray(at, at + length), compressed === 1);
       return at + length;
     }
-    const bytes = Math.min(length, Math.max(this.preallocatedBytesMax, GROWTH_FACTOR * (part.length - at)));
+    const bytes = Math.min(length, Math.max(this.preallocatedBytesMax, this.growthFactor * (part.length - at)));
     if (!this.budget.take(bytes)) return this.refuse('no room', length, part);
     this.message = Buffer.allocUnsafeSlow(bytes);
     this.length = length;
@@ -116,9 +113,13 @@ export class MessageReader {
     return end;
   }
 
+  private get growthFactor(): number {
+    return this.budget.mustWait ? 1 : GROWTH_FACTOR;
+  }
+
   /** Returns a larger buffer, or null if the reassembly budget is exhausted. */
   private grown(message: Buffer, bytes: number): Buffer | null {
-    const length = Math.min(this.length, GROWTH_FACTOR * bytes);
+    const length = Math.min(this.length, this.growthFactor * bytes);
     if (!this.budget.take(length - message.length)) return null;
     const larger = Buffer.allocUnsafeSlow(length);
     message.copy(larger, 0, 0, this.filled);

@@ -41,7 +41,7 @@ export class Http1Call implements ByteCall, MessageEvents {
     private readonly response: ServerResponse,
     { messageBytesMax, preallocatedBytesMax, unfinished }: Http1CallOptions,
   ) {
-    this.unfinished = new ReassemblyShare(unfinished ?? null);
+    this.unfinished = new ReassemblyShare(unfinished ?? null, () => this.hold());
     this.reader = new MessageReader(messageBytesMax, preallocatedBytesMax, this, this.unfinished);
   }
 

@@ -1,7 +1,8 @@
 import { createServer, connect, type AddressInfo, type Server, type Socket } from 'node:net';
+import { ReassemblyBudget } from '@grove/http2';
 import { Http1Server } from './http1-server';
 
-const options = { messageBytesMax: 1_000, preallocatedBytesMax: 1_000, unfinished: { bytes: 0, bytesMax: 5_000 } };
+const options = { messageBytesMax: 1_000, preallocatedBytesMax: 1_000, unfinished: new ReassemblyBudget(5_000) };
 const times = { headersTimeout: 100, requestTimeout: 200, keepAliveTimeout: 100, connectionsCheckingInterval: 20 };
 
 describe('HTTP/1.1 server', () => {

@@ -1,3 +1,4 @@
+import { ReassemblyBudget } from '@grove/http2';
 import type { CountRefusal } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { AddressLimit } from '../connections/address-limit';
@@ -37,7 +38,7 @@ export function clientPort(
     {
       receiveWindowBytes: RECEIVE_WINDOW_BYTES,
       preallocatedBytesMax: PREALLOCATED_BYTES_MAX,
-      unfinished: { bytes: 0, bytesMax: engine.maxBacklogBytes },
+      unfinished: new ReassemblyBudget(engine.maxBacklogBytes),
       // This limit is higher than the engine's, so that a slightly oversized message reaches the engine and gets a specific error instead
       // of breaking the stream.
       messageBytesMax: engine.maxFrameBytes * 2 + 1024 * 1024,

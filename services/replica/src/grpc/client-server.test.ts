@@ -351,7 +351,7 @@ describe('client server', () => {
       expect(sink?.backlogBytes()).toBeGreaterThan(1_800_000);
       sink?.end();
       await new Promise((resolve) => stream.once('close', resolve));
-      expect(stream.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+      expect(stream.rstCode).toBe(constants.NGHTTP2_INTERNAL_ERROR);
       expect(await metrics.sessionStreams.get()).toMatchObject({ values: [{ value: 0 }] });
       session.destroy();
     }, 15_000);

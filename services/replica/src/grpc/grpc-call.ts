@@ -8,9 +8,10 @@ import {
   type Headers,
   type MessageFault,
 } from '@grove/http2';
-import { GrpcStatus } from '@grove/wire';
+import { ErrorCode, GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
 import { callCountsOf, type CallCounts } from './call-counts';
+import { callFailure } from './call-failure';
 import { bidirectionalMethods } from './client-protocol';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
 import { encodings, queueDecompression, type Decompressed } from './decompression';
@@ -73,7 +74,11 @@ const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [.
 export const messageFaults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
   malformed: { code: GrpcStatus.INTERNAL, details: 'malformed gRPC message' },
   'cut off': { code: GrpcStatus.INTERNAL, details: 'the request ended in the middle of a message' },
-  'no room': { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' },
+  'no room': callFailure({
+    code: ErrorCode.THROTTLEDOP,
+    message: 'this replica has no buffer space for the message; retry later',
+    retryAfterMs: 500,
+  }),
 };
 
 export function messageTooLarge(bytes: number, bytesMax: number): CallFailure {
@@ -190,7 +195,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   abort(): void {
     if (this.isOver) return;
-    this.call.cancel(errorCode.enhanceYourCalm);
+    // gRPC reports ENHANCE_YOUR_CALM as RESOURCE_EXHAUSTED, which would look like a definite rejection.
+    this.call.cancel(errorCode.internalError);
     this.over();
   }
 

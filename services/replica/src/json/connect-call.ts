@@ -133,7 +133,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
 
   abort(): void {
     if (this.isOver) return;
-    this.call.cancel(errorCode.enhanceYourCalm);
+    this.call.cancel(errorCode.internalError);
     this.over();
   }
 
