@@ -58,6 +58,7 @@ const long = [
   'integration/backup/repeated-recovery',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
+  'integration/server/container-memory',
   'integration/cli/diagnosis',
   'integration/storage/full-cluster',
   'integration/replication/leader-killed-20',

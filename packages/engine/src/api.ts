@@ -256,6 +256,8 @@ export interface EngineStatus {
   /** Accounted memory use and the memory limit, in bytes. A limit of 0 means unlimited. */
   readonly memoryBytes: number;
   readonly memoryMaxBytes: number;
+  /** What counts towards the memory limit, as text. Absent until the replica has joined its cluster. */
+  readonly memoryUsage?: string;
   /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
   readonly watchLimitReached?: boolean;
   /**

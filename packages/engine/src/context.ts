@@ -10,6 +10,7 @@ import { DiskReserve } from './admission/disk-reserve';
 import { LogIntake } from './admission/log-intake';
 import { MemoryLimit } from './admission/memory-limit';
 import { RequestMemory } from './admission/request-memory';
+import { WriteBudget } from './admission/write-budget';
 import { SessionAdmission } from './admission/session-admission';
 import { Authenticator } from './authentication/authenticator';
 import { CallerIdentities } from './authentication/caller';
@@ -190,6 +191,7 @@ export class Context {
   readonly authenticator = new Authenticator(this);
   readonly fairness = new FairScheduler(this);
   readonly sessionCounts = new SessionCounts(this);
+  readonly budget = new WriteBudget(this);
   readonly requestMemory = new RequestMemory(this.options.maxBacklogBytes);
   readonly memory = new MemoryLimit(this);
   readonly disk = new DiskReserve(this);

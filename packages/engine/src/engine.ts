@@ -250,7 +250,8 @@ export class Engine implements EngineApi {
   }
 
   hasCapacityFor(): boolean {
-    return this.serving?.admission.hasCapacity !== false;
+    const context = this.serving;
+    return context === null || (context.admission.hasCapacity && !context.budget.isSpent);
   }
 
   openStream(sink: ClientSink, caller?: Caller, streamOptions?: StreamOptions): SessionStream {

@@ -64,6 +64,8 @@ export const Feature = {
   minimumRetention: 8,
   /** Every session of the ZooKeeper port is marked as such, and an imported session stays marked as closing if it is attached. */
   sessionMarkers: 8,
+  /** A multi may carry a limit on the stored responses, which its replica has derived from its memory limit. */
+  responseLimit: 8,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -18,7 +18,7 @@ export {
 export { QUOTAS_MAX } from './state/quota-table';
 export { ACL_EVALUATED_BYTES_MAX } from './operations/access-check';
 export { zxidOfPreviousPage } from './operations/subtree-token';
-export { ACL_ENTRIES_MAX } from './state/acl-table';
+export { ACL_BYTES_MAX, ACL_ENTRIES_MAX } from './state/acl-table';
 export { IDENTITIES_MAX, IDENTITY_BYTES_MAX, parseAnyIdentity } from './state/identity';
 export { REQUEST_IDS_MAX, REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from './state/request-ids';
 export { LOGIN_LENGTH_MAX, decodeLogin, encodeLogin, isLogin, withoutReplacedToken } from './state/login';

@@ -40,7 +40,7 @@ import { estimateMemory } from './state/memory-usage';
 import { REQUEST_ID_BYTES, SMALL_RESPONSE_BYTES_MAX, STORED_APART, type OperationHash, type RequestIdView } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';
-import { STORED_ANSWER_BYTES_MAX } from './tree-limits';
+import { ALL_STORED_ANSWER_BYTES_MAX, STORED_ANSWER_BYTES_MAX } from './tree-limits';
 import type {
   CacheLimits,
   ChangeValues,
@@ -608,6 +608,7 @@ export class Tree {
     let { code } = outcome;
     if (encoder.length > SMALL_RESPONSE_BYTES_MAX && state.featureLevel >= Feature.minimumRetention) {
       state.largeResponses.append(timeMs, requestId, hash, code, encoder.words, encoder.length);
+      state.largeResponses.shrink(this.responseBytesMaxOf(entry));
       outcome.answer = outcome.answer.slice();
       code = STORED_APART;
       encoder.begin(zxid, code, '');
@@ -759,7 +760,13 @@ export class Tree {
     if (code === ErrorCode.OK) {
       switch (operation.field) {
         case OperationField.multi:
-          outcome.code = this.multis.execute(zxid, entry.buffer, this.decoder, session, this.storesResponse);
+          outcome.code = this.multis.execute(
+            zxid,
+            entry.buffer,
+            this.decoder,
+            session,
+            this.storesResponse ? this.responseBytesMaxOf(entry) : Infinity,
+          );
           outcome.answer = encoder.view();
           return;
         case OperationField.close:
@@ -810,6 +817,11 @@ export class Tree {
       }
     }
     outcome.answer = encoder.view();
+  }
+
+  private responseBytesMaxOf({ responseBytesMax = 0 }: EntryView): number {
+    const fixedMax = this.options.maxStoredAnswerBytes ?? ALL_STORED_ANSWER_BYTES_MAX;
+    return responseBytesMax !== 0 && this.state.featureLevel >= Feature.responseLimit ? Math.min(fixedMax, responseBytesMax) : fixedMax;
   }
 
   private hasLostLocks({ lockSessionId = 0 }: EntryView): boolean {

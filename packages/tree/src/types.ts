@@ -217,6 +217,10 @@ export interface TreeMemory {
   /** Sizes of the change history and the value cache. Both are included in `liveBytes` and `heldBytes`. */
   readonly historyBytes: number;
   readonly valueBytes: number;
+  /** The other parts of `liveBytes` that are not znodes: sessions, their unacknowledged responses, and request IDs with theirs. */
+  readonly sessionBytes: number;
+  readonly responseBytes: number;
+  readonly requestIdBytes: number;
 }
 
 /** Target sizes for the caches, in bytes. */

@@ -66,6 +66,7 @@ export function memberStatus(context: Context, lifecycle: Lifecycle): EngineStat
     diskLow: disk.isReached,
     memoryBytes: context.memory.liveBytes + clientBytes,
     memoryMaxBytes: context.options.memoryMaxBytes,
+    memoryUsage: context.memory.usage,
     watchLimitReached: context.watchBudget.hasRefusedRecently,
     refusedForMemory: (pressure.refused & PressureFlag.memory) !== 0,
     refusedForDisk: (pressure.refused & PressureFlag.disk) !== 0,

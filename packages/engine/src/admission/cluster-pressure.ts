@@ -144,7 +144,7 @@ export class ClusterPressure {
   get reason(): string {
     const { refused } = this;
     const causes = [
-      ...((refused & PressureFlag.memory) === 0 ? [] : ['the data has reached the memory limit']),
+      ...((refused & PressureFlag.memory) === 0 ? [] : [`the data has reached the memory limit, with ${this.context.memory.usage}`]),
       ...((refused & PressureFlag.disk) === 0 ? [] : ['the disk is nearly full']),
     ];
     const remedy = [

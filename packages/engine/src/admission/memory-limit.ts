@@ -2,6 +2,7 @@ import type { TreeMemory } from '@grove/tree';
 import type { Context } from '../context';
 import { cacheLimits } from './cache-budget';
 
+const MIB = 1024 * 1024;
 /** Hysteresis: writes are accepted again below this fraction of the limit. */
 const RECOVERY_SHARE = 0.95;
 /**
@@ -13,7 +14,7 @@ const HELD_SHARE_MAX = 1.15;
  * A fixed allowance that is added to the limit on allocated memory. It is needed because the allocator keeps a partly filled 1 MiB slab for
  * each size class.
  */
-const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
+const HELD_EXTRA_BYTES = 64 * MIB;
 /** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
@@ -25,22 +26,24 @@ export class MemoryLimit {
   /** True if writes that grow the state must be rejected. */
   isReached = false;
   liveBytes = 0;
+  private measured: TreeMemory | null = null;
 
   constructor(private readonly context: Context) {}
 
   /**
-   * Compares memory usage with the limit. Must be called several times per second. services/replica leaves headroom for the writes that
-   * arrive between calls.
+   * Compares memory usage with the limit. Must be called several times per second.
    */
   poll(): void {
     const maxBytes = this.context.options.memoryMaxBytes;
     const memory = this.memoryAfterShrinking();
     this.liveBytes = memory.liveBytes;
+    this.measured = memory;
     // Caches do not count towards the limit: they shrink instead of causing writes to be rejected.
     const cacheBytes = memory.historyBytes + memory.valueBytes;
     const liveBytes = memory.liveBytes - cacheBytes;
     const heldBytes = memory.heldBytes - cacheBytes;
     const { largeValuesLeft } = memory;
+    this.context.budget.onMeasured((maxBytes || Infinity) - liveBytes, memory.responseBytes / 2);
     if (maxBytes === 0 && largeValuesLeft >= 2 * LARGE_VALUES_LEFT_MIN) return;
     const limit = maxBytes === 0 ? Infinity : maxBytes;
     const share = this.isReached ? RECOVERY_SHARE : 1;
@@ -49,10 +52,26 @@ export class MemoryLimit {
       liveBytes >= limit * share || heldBytes >= limit * HELD_SHARE_MAX * share + HELD_EXTRA_BYTES || largeValuesLeft < valuesLeftMin;
     if (isFull === this.isReached) return;
     this.isReached = isFull;
-    const fields = { liveBytes, heldBytes, maxBytes };
-    if (isFull)
-      this.context.host.log('error', 'data has reached the memory limit; writes that add data are rejected until data is deleted', fields);
+    const fields = { liveBytes, heldBytes, maxBytes, usage: this.usage };
+    if (isFull) this.context.host.log('error', 'data has reached the memory limit; writes that add data are rejected', fields);
     else this.context.host.log('info', 'data is below the memory limit again', fields);
+  }
+
+  /** Names what counts towards the limit, largest part first. */
+  get usage(): string {
+    if (this.measured === null) return '';
+    const { liveBytes, historyBytes, valueBytes, sessionBytes, responseBytes, requestIdBytes } = this.measured;
+    const parts: [string, number][] = [
+      ['znodes', liveBytes - historyBytes - valueBytes - sessionBytes - responseBytes - requestIdBytes],
+      ['sessions', sessionBytes],
+      ['responses that clients have not acknowledged', responseBytes],
+      ['request IDs', requestIdBytes],
+    ];
+    return parts
+      .sort(([, one], [, other]) => other - one)
+      .filter(([, bytes], rank) => rank === 0 || bytes >= MIB)
+      .map(([name, bytes]) => `${Math.round(bytes / MIB)} MiB for ${name}`)
+      .join(', ');
   }
 
   private memoryAfterShrinking(): TreeMemory {

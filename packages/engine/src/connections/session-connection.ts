@@ -287,6 +287,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.login.evaluateIfChanged();
     this.replay?.checkProgress(nowMs);
     this.overtaken?.checkProgress(nowMs);
+    if (this.isLive) this.writes.logAcknowledgement();
   }
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
@@ -476,9 +477,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private takeWrite(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, operationStart: start, operationEnd: end } = request;
-    const { admission } = this.context;
+    const { admission, budget } = this.context;
     const refusal =
-      admission.lockRefusal(request.lockSessionId) ?? admission.refusal(field, frame, start, end, this.queue.length, this.waits);
+      admission.lockRefusal(request.lockSessionId) ??
+      admission.refusal(field, frame, start, end, this.queue.length, this.waits) ??
+      budget.charge(field, frame, start, end, this.sessionId, NO_IDENTITIES, this.waits);
     if (field === OperationField.close && refusal === null) this.closeRequestId = request.id;
     if (field === OperationField.setQuota) {
       const operation = withoutUnsetLimits(frame.subarray(start, end));

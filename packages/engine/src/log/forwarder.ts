@@ -25,6 +25,8 @@ interface SentGroup {
   sentMs: number;
   /** The size of this group and of the unapplied groups that were ahead of it. */
   readonly queuedBytes: number;
+  /** What `WriteBudget` has charged for the entries. */
+  readonly chargeBytes: number;
   /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
   readonly by: Withdrawer | null;
   isWithdrawn: boolean;
@@ -103,6 +105,9 @@ export class Forwarder {
   private extensionFactor = 1;
   /** Number of unapplied entries that their owners can withdraw or have already withdrawn. Each such entry is in a group of its own. */
   withdrawablePending = 0;
+  /** What `WriteBudget` has charged for the unapplied entries, and for those of them that are not in a group yet. */
+  chargedBytes = 0;
+  private gatheredChargeBytes = 0;
   private currentEpoch = NO_EPOCH;
 
   constructor(private readonly context: Context) {}
@@ -178,8 +183,10 @@ export class Forwarder {
   }
 
   /** Queues an entry to be sent at the end of this tick. The operation's bytes are copied. */
-  add(owner: EntryOwner, requestId: number, entry: EntryFields, buffer: Uint8Array, start: number, end: number): void {
+  add(owner: EntryOwner, requestId: number, entry: EntryFields, buffer: Uint8Array, start: number, end: number, chargeBytes = 0): void {
     if (!this.builder.accepts(entry)) this.cut();
+    this.chargedBytes += chargeBytes;
+    this.gatheredChargeBytes += chargeBytes;
     this.register(owner, requestId);
     this.builder.add(entry, buffer, start, end);
     if (this.builder.byteLength >= GROUP_BYTES_MAX) this.cut();
@@ -279,9 +286,11 @@ export class Forwarder {
       arrivedMs: this.context.nowMs(),
       sentMs: 0,
       queuedBytes: this.sentBytes,
+      chargeBytes: this.gatheredChargeBytes,
       by,
       isWithdrawn: false,
     });
+    this.gatheredChargeBytes = 0;
     this.sendWithinWindow();
   }
 
@@ -403,6 +412,7 @@ export class Forwarder {
       const group = this.sent[this.sentHead];
       if (group === undefined || group.firstNumber + group.count > this.firstPending) break;
       this.sentBytes -= group.bytes.length;
+      this.chargedBytes -= group.chargeBytes;
       if (group.by === 'owner') this.withdrawablePending -= 1;
       if (this.sentHead < this.inFlightEnd) this.inFlightBytes -= group.bytes.length;
       this.sent[this.sentHead] = undefined;

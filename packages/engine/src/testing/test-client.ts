@@ -159,6 +159,11 @@ export class TestClient {
     return id;
   }
 
+  acknowledge(sequence: number): void {
+    this.builder.acknowledged(sequence);
+    this.flush();
+  }
+
   ping(): void {
     this.builder.ping(1);
     this.flush();

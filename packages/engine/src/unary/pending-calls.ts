@@ -24,6 +24,8 @@ export interface Submission {
   readonly requestId?: Uint8Array;
   readonly firstUncheckedZxid?: number;
   readonly lockSessionId?: number;
+  readonly responseBytesMax?: number;
+  readonly chargeBytes?: number;
   readonly caller?: readonly string[];
 }
 
@@ -69,9 +71,10 @@ export class PendingCalls implements EntryOwner {
       requestId,
       firstUncheckedZxid,
       lockSessionId: submission.lockSessionId ?? 0,
+      responseBytesMax: submission.responseBytesMax ?? 0,
       caller,
     };
-    this.context.forwarder.add(this, id, entry, operation, 0, operation.length);
+    this.context.forwarder.add(this, id, entry, operation, 0, operation.length, submission.chargeBytes);
   }
 
   /** Logs an entry that has no session, in a group of its own. If the call fails, the entry is withdrawn. */

@@ -68,6 +68,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     unary: calls,
     reports: new SessionReports(context),
     admission: new Admission(context),
+    budget: { charge: () => null, responseBytesMaxOf: () => 0 },
     fairness: new FairScheduler(context),
     authenticator: new Authenticator(context),
     traffic: new TrafficCounts(context),

@@ -231,7 +231,9 @@ export class UnaryCalls {
     const { context } = this;
     const { lockSessionId = 0 } = call;
     const refusal =
-      context.admission.lockRefusal(lockSessionId) ?? context.admission.refusal(field, call.operation, 0, call.operation.length, 0);
+      context.admission.lockRefusal(lockSessionId) ??
+      context.admission.refusal(field, call.operation, 0, call.operation.length, 0) ??
+      context.budget.charge(field, call.operation, 0, call.operation.length, call.sessionId, identities);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
       this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, arrival, identities, done, fail, true));
@@ -248,6 +250,8 @@ export class UnaryCalls {
       operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
       requestId: call.requestId ?? NO_BYTES,
       lockSessionId,
+      responseBytesMax: context.budget.responseBytesMaxOf(field),
+      chargeBytes: context.budget.lastChargeBytes,
       caller: identities,
     };
     const applied: Applied = (_zxid, outcome) => {

@@ -2,7 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import type { Session } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import { UndoLog } from '../state/undo-log';
-import { ALL_STORED_ANSWER_BYTES_MAX, MULTI_READ_BYTES_MAX } from '../tree-limits';
+import { MULTI_READ_BYTES_MAX } from '../tree-limits';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
 import { MultiResults } from './multi-results';
@@ -25,15 +25,15 @@ export class MultiExecutor {
   }
 
   /**
-   * Executes the multi and leaves the response in the encoder. `storesResponse` is true if the response is stored until the session
-   * acknowledges it.
+   * Executes the multi and leaves the response in the encoder. Its reads fail if the responses that sessions have not
+   * acknowledged exceed `storedBytesMax`.
    */
   execute(
     zxid: number,
     buffer: Uint8Array,
     { parts, partCount }: OperationDecoder,
     session: Session | null,
-    storesResponse: boolean,
+    storedBytesMax: number,
   ): number {
     const { encoder, commands, undo, results, state } = this;
     if (partCount > state.options.maxMultiParts) {
@@ -54,7 +54,7 @@ export class MultiExecutor {
       }
       code = commands.execute(buffer, part, session);
       if (code === ErrorCode.OK && isRead(part.field)) {
-        if (storesResponse && state.sessions.storedAnswers.bytes > (state.options.maxStoredAnswerBytes ?? ALL_STORED_ANSWER_BYTES_MAX)) {
+        if (state.sessions.storedAnswers.bytes > storedBytesMax) {
           code = ErrorCode.THROTTLEDOP;
         } else if (!results.read(part, commands.row, encoder, MULTI_READ_BYTES_MAX)) {
           code = ErrorCode.DATATOOLARGE;

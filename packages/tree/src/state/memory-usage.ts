@@ -14,21 +14,19 @@ const ACL_BYTES = 100;
 /** Estimates the tree's memory usage. `valueBytes` is the size of the cache of recently changed values. */
 export function estimateMemory({ store, sessions, requestIds, largeResponses, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
+  const sessionBytes = sessions.size * SESSION_BYTES;
+  const responseBytes = sessions.storedAnswers.bytes * RESPONSES_FACTOR;
+  const requestIdBytes = requestIds.heldBytes + largeResponses.heldBytes + (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES;
   const overheadBytes =
-    index.reservedBytes +
-    sessions.size * SESSION_BYTES +
-    sessions.storedAnswers.bytes * RESPONSES_FACTOR +
-    requestIds.heldBytes +
-    largeResponses.heldBytes +
-    (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES +
-    acls.size * ACL_BYTES +
-    history.heldBytes +
-    valueBytes;
+    index.reservedBytes + sessionBytes + responseBytes + requestIdBytes + acls.size * ACL_BYTES + history.heldBytes + valueBytes;
   return {
     liveBytes: store.znodeCount * ROW_BYTES + arena.usedBytes + overheadBytes,
     heldBytes: columns.reservedBytes + arena.reservedBytes - arena.pooledBytes + overheadBytes,
     largeValuesLeft: arena.slabsLeft,
     historyBytes: history.heldBytes,
     valueBytes,
+    sessionBytes,
+    responseBytes,
+    requestIdBytes,
   };
 }

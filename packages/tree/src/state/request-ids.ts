@@ -214,6 +214,11 @@ export class RequestIds {
     this.evictExcess(timeMs);
   }
 
+  /** Evicts the oldest records until the rest fit in `bytesMax`. */
+  shrink(bytesMax: number): void {
+    while (this.heldBytes > bytesMax) this.dropOldest();
+  }
+
   /** Returns the records that are retained now, oldest first. Later changes do not affect the result. */
   records(): IterableIterator<RequestIdRecord> {
     return recordsOf(this.heldSegments(), this.oldestPosition, this.nextPosition);

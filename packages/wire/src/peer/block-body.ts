@@ -54,6 +54,7 @@ export class BlockBodyReader {
       caller: NO_IDENTITIES,
       quotaWarnsOnly: false,
       lockSessionId: 0,
+      responseBytesMax: 0,
       buffer: body,
       operationStart: 0,
       operationEnd: 0,
@@ -142,6 +143,7 @@ function clearEntry(entry: EntryView): void {
   entry.caller = NO_IDENTITIES;
   entry.quotaWarnsOnly = false;
   entry.lockSessionId = 0;
+  entry.responseBytesMax = 0;
   entry.operationStart = 0;
   entry.operationEnd = 0;
 }
@@ -186,6 +188,9 @@ function readEntry(reader: ByteReader, entry: EntryView): boolean {
         break;
       case (12 << 3) | 0:
         entry.lockSessionId = reader.unsigned();
+        break;
+      case (13 << 3) | 0:
+        entry.responseBytesMax = reader.unsigned();
         break;
       default:
         reader.skip();

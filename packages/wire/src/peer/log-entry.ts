@@ -45,6 +45,8 @@ export interface EntryFields {
   quotaWarnsOnly?: boolean;
   /** The operation takes effect only if this session exists. Absent or 0 for no condition. */
   lockSessionId?: number;
+  /** The limit on the stored responses that this multi's reads may add to. Absent or 0 for the tree's fixed limit. */
+  responseBytesMax?: number;
 }
 
 /**
@@ -79,6 +81,8 @@ export interface EntryView {
   quotaWarnsOnly?: boolean;
   /** The operation takes effect only if this session exists. Absent or 0 for no condition. */
   lockSessionId?: number;
+  /** The limit on the stored responses that this multi's reads may add to. Absent or 0 for the tree's fixed limit. */
+  responseBytesMax?: number;
   /** The buffer that contains the encoded operation, in the range [operationStart, operationEnd). */
   buffer: Uint8Array;
   operationStart: number;
@@ -134,6 +138,7 @@ export class EntryGroupBuilder {
       integerFieldLength(entry.sequence) +
       integerFieldLength(entry.acknowledgedSequence) +
       integerFieldLength(entry.lockSessionId ?? 0) +
+      integerFieldLength(entry.responseBytesMax ?? 0) +
       integerFieldLength(refusal);
     if (operationLength > 0) length += 1 + varintLength(operationLength) + operationLength;
     const requestId = entry.requestId ?? NO_REQUEST_ID;
@@ -162,6 +167,7 @@ export class EntryGroupBuilder {
     if (caller.length > 0) writer.append(identities.view());
     if (quotaWarnsOnly) writer.booleanField(11, true);
     writer.integerField(12, entry.lockSessionId ?? 0);
+    writer.integerField(13, entry.responseBytesMax ?? 0);
     this.entryCount++;
   }
 

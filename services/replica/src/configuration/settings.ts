@@ -226,11 +226,11 @@ export const settingGroups = {
     ),
     'pending-max-bytes': engineNumber(
       { option: 'maxPendingBytes', min: 1024 * 1024, max: 4 * gibibyte },
-      "Maximum total size of writes from this replica's clients that are waiting for the leader, in bytes. Further writes are rejected with a retryable error (THROTTLEDOP). The default is capped at 1/16 of available memory, but is at least 4 times --data-max-bytes.",
+      "Maximum total size of writes from this replica's clients that are waiting for the leader, in bytes. Further writes are rejected with a retryable error (THROTTLEDOP). The default is capped at 1/8 of the headroom (see --memory-max-bytes), but is at least 4 times --data-max-bytes.",
     ),
     'waiting-max-bytes': engineNumber(
       { option: 'maxWaitingBytes', min: 1024 * 1024, max: 4 * gibibyte },
-      'Maximum total size of writes that the leader queues for the log, in bytes. While the queue is over this limit, replicas hold their writes and resend them later. The default is capped at 1/32 of available memory, but is at least 4 times --data-max-bytes.',
+      'Maximum total size of writes that the leader queues for the log, in bytes. While the queue is over this limit, replicas hold their writes and resend them later. The default is capped at 1/16 of the headroom, but is at least 4 times --data-max-bytes.',
     ),
     'client-backlog-max-bytes': engineNumber(
       { option: 'maxClientBacklogBytes', min: 65_536, max: 4 * gibibyte },
@@ -238,7 +238,7 @@ export const settingGroups = {
     ),
     'clients-backlog-max-bytes': engineNumber(
       { option: 'maxBacklogBytes', min: 1024 * 1024, max: 64 * gibibyte },
-      'Maximum size of unread responses and events across all clients of this replica, in bytes. As the total approaches this limit, slow clients are disconnected sooner. The limit also applies to queued requests and unread Watch stream events. The default is capped at 1/8 of available memory, but is at least 8 times --data-max-bytes.',
+      'Maximum size of unread responses and events across all clients of this replica, in bytes. As the total approaches this limit, slow clients are disconnected sooner. The limit also applies to queued requests and unread Watch stream events. The default is capped at 1/10 of the headroom, but is at least 8 times --data-max-bytes.',
     ),
     'client-connections-max': number(
       { option: 'client.connectionsMax', initial: 50_000, min: 1, max: 10_000_000 },
@@ -349,7 +349,7 @@ export const settingGroups = {
     ),
     'snapshot-every-bytes': engineNumber(
       { option: 'snapshotEveryBytes', min: 65_536, max: Number.MAX_SAFE_INTEGER },
-      'Take a snapshot after this many bytes have been written to the log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.',
+      'Take a snapshot after this many bytes have been written to the log, unless --snapshot-every-entries is reached first. The default is capped at 1/4 of the headroom.',
     ),
     'log-keep-entries': engineNumber(
       { option: 'logKeepEntries', min: 0, max: Number.MAX_SAFE_INTEGER },
@@ -370,7 +370,7 @@ export const settingGroups = {
     ),
     'memory-max-bytes': engineNumber(
       { option: 'memoryMaxBytes', min: 0, max: Number.MAX_SAFE_INTEGER },
-      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some data is deleted. If 0, the limit is 65% of (available memory minus 200 MiB), but at least 16 MiB. Available memory is the container's memory limit or, if there is none, half of the machine's memory. It never exceeds the limit of a parent cgroup.",
+      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some data is deleted. If 0, the limit is 65% of (available memory minus 200 MiB), but at least 16 MiB. The other 35% are the headroom for buffers. Available memory is the container's memory limit or, if there is none, half of the machine's memory. It never exceeds the limit of a parent cgroup.",
     ),
   },
   'History on disk': {

@@ -289,7 +289,9 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
 function* refusedWrites({ status }: HealthInputs): Iterable<ReplicaFinding> {
   const { refusedForDisk, refusedForMemory, shortReplicas } = status;
   if (!refusedForDisk && !refusedForMemory) return;
-  const reason = refusedForDisk ? 'too few replicas have enough free disk space' : 'the data has reached the memory limit';
+  const reason = refusedForDisk
+    ? 'too few replicas have enough free disk space'
+    : `the data has reached the memory limit${usageOf(status)}`;
   yield {
     severity: 'problem',
     name: 'writes-refused',
@@ -326,12 +328,17 @@ function* unboundPorts({ unboundZooKeeperPorts }: HealthInputs): Iterable<Replic
   };
 }
 
-function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: HealthInputs): Iterable<ReplicaFinding> {
+function usageOf({ memoryUsage }: HealthInputs['status']): string {
+  return memoryUsage === undefined ? '' : `, with ${memoryUsage}`;
+}
+
+function* memory({ status }: HealthInputs): Iterable<ReplicaFinding> {
+  const { memoryBytes, memoryMaxBytes, refusedForMemory } = status;
   if (memoryMaxBytes === 0 || refusedForMemory || memoryBytes <= warningThreshold * memoryMaxBytes) return;
   yield {
     severity: 'warning',
     name: 'memory-filling',
-    problem: `the data uses ${sizeText(memoryBytes)} of the ${sizeText(memoryMaxBytes)} memory limit; at the limit, the cluster rejects writes that add data`,
+    problem: `the data uses ${sizeText(memoryBytes)} of the ${sizeText(memoryMaxBytes)} memory limit${usageOf(status)}; at the limit, the cluster rejects writes that add data`,
     remedy: 'delete unneeded znodes (`grove rm -r PATH`), or give all replicas more memory',
   };
 }
