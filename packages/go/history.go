@@ -185,6 +185,11 @@ type RestoreOptions struct {
 func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreOptions) (result RestoreResult, err error) {
 	// The responses have no zxid, so the next read must be linearizable in order to see the writes.
 	defer h.client.requireSync()
+	var condition lockCondition
+	h.client.locked(func() { condition = h.client.held.condition(h.client.recipes.core.ID) })
+	if condition.isLost && !o.DryRun {
+		return result, newError(ErrLockExpired, path, "this client has lost a lock; stop the work, and call Unlock")
+	}
 	var indexes map[string]int
 	send := func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		if o.DryRun {
@@ -193,6 +198,7 @@ func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreO
 			// This attempt must not overwrite what has changed since the first one started.
 			at, o.PreviewedZxid = AtZxid(result.Range.First.Zxid), cmp.Or(o.PreviewedZxid, result.Range.Last.Zxid)
 		}
+		call.LockSessionId = condition.sessionID
 		rpc, err := service.Restore(ctx, &pb.RestoreRequest{
 			Path: h.client.root.absolute(path), At: at.moment, DryRun: o.DryRun, Overwrite: o.Overwrite, DeleteNewer: o.DeleteNewer,
 			PreviewedZxid: o.PreviewedZxid, Call: call,

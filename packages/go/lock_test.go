@@ -251,6 +251,7 @@ func TestWritesFailUntilALostLockIsReleased(t *testing.T) {
 	expect(t, registration.Update(ctx, []byte("new")), nil)
 	expect(t, errorOf(client.Set(ctx, root, nil)), grove.ErrLockExpired, grove.ErrLockLost)
 	expect(t, errorOf(client.Pipeline().Set(ctx, root, nil).Wait()), grove.ErrLockExpired)
+	expect(t, errorOf(client.History().Restore(ctx, root, grove.AtZxid(client.Zxid()), grove.RestoreOptions{})), grove.ErrLockExpired)
 	expect(t, lock.Unlock(), grove.ErrLockLost)
 	if version := must(client.Set(ctx, root, nil)).Version; version != 1 {
 		t.Fatalf("%d writes were applied", version)

@@ -40,7 +40,6 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   THROTTLEDOP: [(operation, callType) => callType === 'stream' || isWrite(operation)],
   // On a stream, OUTCOMEUNKNOWN occurs if a client resends a write after acknowledging its response. Tested in admission.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
-  OPERATIONTIMEOUT: [(operation, callType) => callType === 'unary' && !isWrite(operation)],
   // For unary calls, CONNECTIONLOSS is tested in admission.test.ts.
   CONNECTIONLOSS: [() => true],
   AUTHFAILED: [(_, callType) => callType === 'unary', inStream('addAuth')],
@@ -126,6 +125,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [reason: string, of: 
   OPERATIONTIMEOUT: [
     ['a stream closes if its replica loses the leader', (_, callType) => callType === 'stream'],
     ['a write either completes or returns OUTCOMEUNKNOWN', isWrite],
+    ['without a quorum, a read gets CONNECTIONLOSS first; only 15 s in a full read queue time it out', (operation) => !isWrite(operation)],
   ],
   SESSIONMOVED: [['a unary call is not bound to one of the session’s connections', (_, callType) => callType === 'unary']],
   GAP: [
@@ -140,9 +140,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [reason: string, of: 
     ['sync ignores its path', oneOf('sync')],
     ['the request has no fields', oneOf('close')],
   ],
-  NOTREADONLY: [
-    ['a unary call waits for a quorum, and then fails with OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, callType) => callType === 'unary'],
-  ],
+  NOTREADONLY: [['without a quorum, a unary call fails with CONNECTIONLOSS or OUTCOMEUNKNOWN', (_, callType) => callType === 'unary']],
   NOAUTH: [
     ['permissions are checked per sub-operation', oneOf('multiRead')],
     ['the operation concerns only the caller or its session', oneOf('whoAmI', 'getEphemerals', 'addAuth', 'close')],

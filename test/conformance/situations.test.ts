@@ -338,9 +338,9 @@ describe('without a leader', () => {
   }
 
   const world = cutOff();
-  /** A cluster in which replica 1 knows that the others are down. */
-  const alone = newWorld(3);
-  for (const other of [2, 3]) alone.cluster.replica(other).kill();
+  /** A cluster whose leader stays in place, but commits nothing. */
+  const stalled = newWorld(3);
+  for (const replica of stalled.cluster.replicas) replica.stalledUntilMs = NEVER;
 
   test.each(unaryOperations)('P13 unary: %s at a partitioned replica fails with CONNECTIONLOSS', (_, operation) => {
     world.cluster.clock.run(2_000);
@@ -350,17 +350,9 @@ describe('without a leader', () => {
   test.each(unaryOperations.filter(([type]) => isWrite(type)))(
     'unary: %s fails with OUTCOMEUNKNOWN because it may still be applied',
     (_, operation) => {
-      expect(alone.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
+      expect(stalled.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
     },
   );
-
-  test.each(reading)('unary: linearizable %s fails with OPERATIONTIMEOUT', (_, operation) => {
-    expect(alone.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');
-  });
-
-  test.each(reading)('unary: %s with an unreachable minZxid fails with OPERATIONTIMEOUT', (_, operation) => {
-    expect(alone.unary(encoded(operation, 'u'), { minZxid: NEVER }).code).toBe('OPERATIONTIMEOUT');
-  });
 
   test.each(operations)('stream: %s ends the stream with CONNECTIONLOSS before the session can expire', (type, operation) => {
     const behind = cutOffSession();

@@ -155,6 +155,8 @@ export interface MembershipCall extends SessionCredentials {
   readonly linearizable: boolean;
   readonly minZxid: number;
   readonly allowReadOnly?: boolean;
+  /** The condition of the writes that a restore makes; see `UnaryCall`. */
+  readonly lockSessionId?: number;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];

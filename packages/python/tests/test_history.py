@@ -9,7 +9,7 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, connect
-from grovekeeper._core import history
+from grovekeeper._core import held_locks, history
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -70,6 +70,15 @@ def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client
     assert client.create("/undo/queue/n-", sequential=True).path == "/undo/queue/n-0000000041"
     assert client.history.restore("/undo", zxid, overwrite=True, delete_newer=True).unrestored == []
     assert (client.get("/undo").text, client.children("/undo/queue")) == ("", [])
+
+
+def test_a_restore_does_not_outlast_the_session_of_its_locks(client: Client) -> None:
+    zxid = client.put("/guarded", "1").zxid
+    client.put("/guarded", "2")
+    with mock.patch.object(held_locks.HeldLocks, "session_of", return_value=zxid):
+        with pytest.raises(grovekeeper.GroveError, match="lock expired"):
+            client.history.restore("/guarded", zxid, overwrite=True)
+    assert client.get("/guarded").text == "2"
 
 
 def test_calls_fail_over_and_honour_their_timeout(client: Client, grove_replica: Replica, proxy: Proxy) -> None:

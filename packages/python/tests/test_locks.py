@@ -205,7 +205,12 @@ def test_writes_fail_until_a_lost_lock_is_released(client: Client) -> None:
     # A newer lock does not make up for the lost one, and the recipes' own writes are unaffected.
     client.lock("/l")
     registration.update("new")
-    for write in (lambda: client.set("/n", ""), client.pipeline.set("/n", "").result, client.barrier("/b").create):
+    for write in (
+        lambda: client.set("/n", ""),
+        client.pipeline.set("/n", "").result,
+        client.barrier("/b").create,
+        lambda: client.history.restore("/n", lock.token),
+    ):
         with pytest.raises(grovekeeper.LockExpiredError, match="release that lock"):
             write()
     lock.close()

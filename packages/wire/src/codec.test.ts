@@ -125,6 +125,7 @@ test.each(seeds)('random responses round-trip, including through the generated c
             code,
             message: 'why',
             retryAfterMs: 20,
+            missedEvents: null,
             resultField: wire.OperationField[result.type],
             resultStart: 0,
             resultEnd: 0,

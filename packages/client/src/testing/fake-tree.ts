@@ -65,6 +65,12 @@ export class FakeTree {
       case 'getChildren':
         if (operation.watch) this.watches.add(`${sessionId} children ${operation.path}`);
         return this.getChildren(operation, sessionId);
+      case 'getSubtree': {
+        const nodes = [...this.znodes]
+          .filter(([path]) => this.covers(operation.path, path))
+          .map(([path, znode]) => ({ path, data: znode.data, stat: this.stat(path, znode) }));
+        return { code: 0, result: { type: 'getSubtree', nodes, cursor: Uint8Array.of(1) } };
+      }
       case 'getAllChildrenNumber':
         return this.onZnode(operation.path, () => ({ type: 'getAllChildrenNumber', count: this.below(operation.path).length }));
       case 'getEphemerals': {

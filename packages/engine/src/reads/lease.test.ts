@@ -134,7 +134,7 @@ test('S64 a paused follower or leader does not serve its stale state on resuming
   }
 });
 
-test('a replica whose peers are down serves local reads, except to a session that may have seen newer state', () => {
+test('a replica whose peers are down serves only stale reads once its lease has ended', () => {
   const testCluster = cluster();
   const cut = (leaderOf(testCluster) % 3) + 1;
   const client = new TestClient(testCluster).open(cut);
@@ -148,9 +148,11 @@ test('a replica whose peers are down serves local reads, except to a session tha
   expect(read(testCluster, cut, { allowReadOnly: true })).toMatchObject([{ code: 0 }]);
   testCluster.clock.run(2_100);
   expect(responses).toMatchObject([[{ code: 0 }], [{ code: ErrorCode.CONNECTIONLOSS }]]);
-  expect(read(testCluster, cut)).toMatchObject([{ code: 0 }]);
-  expect(read(testCluster, cut, { ...session, minZxid: client.lastZxid })).toMatchObject([{ code: 0 }]);
+  expect(read(testCluster, cut)).toMatchObject([{ code: ErrorCode.CONNECTIONLOSS }]);
+  expect(read(testCluster, cut, { ...session, minZxid: client.lastZxid })).toMatchObject([{ code: ErrorCode.CONNECTIONLOSS }]);
+  expect(read(testCluster, cut, { allowReadOnly: true })).toMatchObject([{ code: 0 }]);
   for (const other of others) other.start();
+  testCluster.untilReady();
   const again = read(testCluster, cut);
   testCluster.clock.until(() => again.length > 0);
   expect(again).toMatchObject([{ code: 0 }]);

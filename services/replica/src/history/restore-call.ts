@@ -17,13 +17,14 @@ export async function* restoreResponses(
   engine: Pick<EngineApi, 'call'>,
   limits: Limits,
   request: RestoreRequest,
-  { sessionId, sessionSecret, caller }: MembershipCall,
+  { sessionId, sessionSecret, lockSessionId = 0, caller }: MembershipCall,
   run: RunQuery,
   { view, authenticated }: HistoryAccess,
 ): AsyncGenerator<Uint8Array> {
   const options = {
     sessionId,
     sessionSecret,
+    lockSessionId,
     linearizable: false,
     minZxid: view.nowZxid,
     caller: { identities: [], ...caller, authenticated },

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from .._errors import LockExpiredError
 from .._session.queue import Request
 
 
@@ -39,6 +40,12 @@ class HeldLocks:
             write.lock_session_id, write.lock_epoch = session_id, self._epoch
             if self._lost:
                 write.lock_epoch = object()
+
+    def session_of(self, session_id: int, path: str) -> int:
+        """Like `bind`, for a call outside the queue. Returns its `lock_session_id`, and raises if a lock is lost."""
+        if self._lost:
+            raise LockExpiredError("", path)
+        return session_id if self._held else 0
 
     def admits(self, write: Request) -> bool:
         """Returns whether a write may enter the queue.

@@ -152,6 +152,7 @@ async def restore(
     if request.dry_run:
         seen = await collect(connection, "Restore", request, pb.RestoreResponse, timeout)
     else:
+        request.call.lock_session_id = connection.held.session_of(connection.owner.core.id, request.path)
         await write(connection, "Restore", request, pb.RestoreResponse, timeout, on_response)
     return list({step.path: step for response in seen for step in response.steps}.values()), seen[0].range
 
