@@ -36,3 +36,6 @@ function check(): string {
   }
   return '';
 }
+
+/** Node.js arguments with which a replica deletes no expired znode. */
+export const NO_REAPER = ['--require', join(repositoryRoot, 'test', 'cluster', 'no-reaper.cjs')];

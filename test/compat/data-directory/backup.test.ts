@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { digestIdentity } from '@grove/client';
 import { grove } from '../../cluster/grove-command';
+import { NO_REAPER } from '../../cluster/replica-program';
 import { recover } from '../../cluster/recover-command';
 import { shareCluster } from '../../cluster/with-cluster';
 import { emptyTree } from '../empty-tree';
@@ -16,7 +17,8 @@ const withReplica = shareCluster({
   name: 'compat-restore',
   replicas: 1,
   // The reaper would remove the restored znodes that have expired.
-  flags: { 'superuser-digest': digestIdentity(SUPERUSER.user, SUPERUSER.password).id, 'reap-interval-ms': 86_400_000 },
+  nodeArgs: NO_REAPER,
+  flags: { 'superuser-digest': digestIdentity(SUPERUSER.user, SUPERUSER.password).id },
 });
 
 /**

@@ -6,7 +6,7 @@
 const Module = require('node:module');
 const { basename } = require('node:path');
 
-/* global Tree, Reaper -- classes of the bundle */
+/* global Tree -- a class of the bundle */
 function instrument() {
   const { existsSync, writeSync } = require('node:fs');
 
@@ -27,12 +27,6 @@ function instrument() {
   Tree.prototype.applyLevel = function (zxid, level, ...rest) {
     if (level >= 7 && existsSync(process.env.GROVE_TEST_CRASH_FILE)) process.kill(process.pid, 'SIGKILL');
     applyLevel.call(this, zxid, level, ...rest);
-  };
-
-  // Hold the reaper back until a file exists. Changing its interval instead would cost a restart.
-  const { poll } = Reaper.prototype;
-  Reaper.prototype.poll = function () {
-    if (existsSync(process.env.GROVE_TEST_REAPER_FILE)) poll.call(this);
   };
 }
 

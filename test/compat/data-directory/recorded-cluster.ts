@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, digestIdentity, type Auth, type GroveClient } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { NO_REAPER } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';
 import { unpack, writeDirectory, type Files } from '../pack';
 import { recordedFile } from '../release';
@@ -46,9 +47,8 @@ export async function openRecording(
     name: `compat-${commit}`,
     replicas,
     flags: { 'superuser-digest': digestIdentity(SUPERUSER.user, SUPERUSER.password).id, 'session-timeout-max-ms': DAY_MS },
-    nodeArgs: ['--require', PEER_ROUTE, ...nodeArgs],
+    nodeArgs: ['--require', PEER_ROUTE, ...NO_REAPER, ...nodeArgs],
     envOf: () => ({
-      GROVE_REAP_INTERVAL_MS: String(DAY_MS),
       ...settings?.(cluster.directory),
       GROVE_TEST_ROUTES: JSON.stringify(
         Object.fromEntries(cluster.ids.map((id) => [state.peerAddresses[id - 1], Number(cluster.peerAddress(id).split(':')[1])])),

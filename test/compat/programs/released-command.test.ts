@@ -1,4 +1,6 @@
 import * as commandNow from '@grove/cli';
+import { FEATURE_LEVEL_MIN } from '@grove/tree';
+import { tuningEnvironment } from '../../cluster/tuning';
 import { withCluster } from '../../cluster/with-cluster';
 import { observed } from './command-output';
 import { STEPS } from './commands';
@@ -6,12 +8,13 @@ import { recordedResults } from './recorded-commands';
 import { COMMAND_CLUSTER, releasedCommand, runSteps, type Command } from './run-commands';
 
 test.each([
-  ['current', (): Command => commandNow],
-  ['released', releasedCommand],
+  ['current', (): Command => commandNow, {}],
+  // The released CLI cannot read the backups of a higher feature level.
+  ['released', releasedCommand, { featureLevel: FEATURE_LEVEL_MIN }],
 ])(
   'scripts written for the latest release keep working with the %s CLI and a current replica',
-  (_, command) =>
-    withCluster(COMMAND_CLUSTER, async (cluster) => {
+  (_, command, engine) =>
+    withCluster({ ...COMMAND_CLUSTER, env: tuningEnvironment({ engine }) }, async (cluster) => {
       const recorded = observed(STEPS, recordedResults());
       // Use a partial match, because additional output fields are not a breaking change.
       expect(observed(STEPS, await runSteps(cluster, STEPS, command()))).toMatchObject(recorded);

@@ -27,7 +27,7 @@ export async function closeSessions(context: Context, endpoint: string, ids: rea
   if (closing.length === 0) return existing;
   const subject = closing.length === 1 ? `session ${closing.join()} is` : `${closing.length} sessions are`;
   terminal.note(
-    `grove: ${subject} refused from now on; waiting about ${Math.ceil(longestMs / 1_000)} s until no lock is valid (--force does not wait)`,
+    `grove: ${subject} refused from now on; waiting about ${Math.ceil(longestMs / 1_000)} s until no lock is valid (--force does not wait, and Ctrl-C does not undo the close)`,
   );
   try {
     await awaitEnd(context, endpoint, closing, performance.now() + longestMs);

@@ -9,8 +9,8 @@ type Operation =
 
 class Rejected extends Error {}
 
-/** Resolves with the value that `run` passes to `enter`. `enter` returns on `release`, and rejects on `reject`. */
-function stayInside(id: number, run: (enter: (result: object) => Promise<void>) => Promise<void>): Promise<object> {
+/** Resolves with the value that `run` passes to `enter`. `enter` returns on `release`, and rejects on `reject` or `closing`. */
+function stayInside(id: number, closing: AbortSignal, run: (enter: (result: object) => Promise<void>) => Promise<void>): Promise<object> {
   return new Promise((entered, failed) => {
     const enter = (result: object): Promise<void> =>
       new Promise((leave, fail) => {
@@ -19,6 +19,7 @@ function stayInside(id: number, run: (enter: (result: object) => Promise<void>) 
           return finished;
         };
         handles.set(id, { release: ending(leave), reject: ending(() => fail(new Rejected())) });
+        closing.addEventListener('abort', () => fail(new Rejected()));
         entered(result);
       });
     const finished = run(enter).catch((error: unknown) => {
@@ -69,7 +70,7 @@ export const coordinationHandlers: Handlers<Operation> = {
     return {};
   },
   queueTake: ({ path }, { id, grove, signal }) =>
-    stayInside(id, (enter) => grove.queue(path).take(({ data, attempt }) => enter({ data, attempt }), { signal })),
+    stayInside(id, grove.closing, (enter) => grove.queue(path).take(({ data, attempt }) => enter({ data, attempt }), { signal })),
   barrierCreate: async ({ path }, { grove, signal }) => {
     await grove.barrier(path).create({ signal });
     return {};
@@ -83,5 +84,5 @@ export const coordinationHandlers: Handlers<Operation> = {
     return {};
   },
   doubleBarrier: ({ path, count }, { id, grove, signal }) =>
-    stayInside(id, (enter) => grove.doubleBarrier(path, count, () => enter({}), { signal })),
+    stayInside(id, grove.closing, (enter) => grove.doubleBarrier(path, count, () => enter({}), { signal })),
 };

@@ -76,6 +76,9 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
             leave();
             return finished;
           };
+          // Closing waits for this function.
+          const { closing } = call.grove;
+          for (const each of [signal, closing]) each.addEventListener('abort', () => signal.aborted && closing.aborted && leave());
           handles.set(call.id, { held: () => ({ held: hold.isHeld, token }), release });
           acquired({ token, znode });
         });
