@@ -125,9 +125,9 @@ testWithJava('the first write after an idle time succeeds, although IDs were evi
   expect(await stage.client.call('create', { path: '/items/a', data: '' })).toEqual({ path: '/items/a' });
 });
 
-testWithJava('P12: a write that outlasts its lock fails with LOCKEXPIRED, and later writes succeed', async () => {
+testWithJava('P12: a write that outlasts its lock fails with LOCKEXPIRED, and writes succeed after the release', async () => {
   const { admin, client, network } = await start({}, 4_000);
-  await client.open('lock', { path: '/items' });
+  const lock = await client.open('lock', { path: '/items' });
   const deliver = network.delayRequest('marker');
   const arrived = markerIsSent(network);
   const writing = client.call('put', { path: '/other', data: 'marker' });
@@ -137,6 +137,7 @@ testWithJava('P12: a write that outlasts its lock fails with LOCKEXPIRED, and la
   await deliver();
   network.heal();
   await expect(writing).rejects.toThrow('failed with LOCKEXPIRED');
+  await expect(lock.ask('release')).rejects.toThrow('failed with LOCKLOST');
   expect(await client.call('put', { path: '/other', data: '' })).toMatchObject({ stat: { version: 1 } });
 });
 

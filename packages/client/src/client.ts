@@ -84,8 +84,10 @@ export class GroveClient implements AsyncDisposable {
     this.closing = this.closeRequest.signal;
     this.sender = new RequestSender(core, ordered?.sender);
     this.auth = ordered?.auth ?? new SessionAuth(core, this.sender, transport);
+    const checkWrite = (path: string): void => this.sender.checkWrite(path);
     this.history =
-      ordered?.history ?? new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing }));
+      ordered?.history ??
+      new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite }));
     this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }
 
@@ -203,7 +205,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} The errors of `getData` and `put`, except BADVERSION.
    */
   update(path: string, change: Updater, options: UpdateOptions = {}): Promise<UpdateResult> {
-    return update(this.unordered, this.sender, path, change, options);
+    return update(this, this.sender, path, change, options);
   }
 
   /**
@@ -461,6 +463,14 @@ export class GroveClient implements AsyncDisposable {
       sequence = this.core.acknowledgedSequence;
       if (idleChecks === CLOSE_CHECKS) onStalled();
     }, CLOSE_TIMEOUT_MS / CLOSE_CHECKS);
+  }
+
+  /**
+   * Calls `check` before each write, which fails if `check` throws. Writes through `unordered` are exempt.
+   * @internal
+   */
+  guardWrites(check: (path: string) => void): void {
+    this.sender.checkWrite = check;
   }
 
   /**

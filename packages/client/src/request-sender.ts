@@ -33,6 +33,8 @@ export class RequestSender {
   readonly requestedWatches: RequestedWatches;
   /** `isUnknown` is true once a write has failed with OUTCOMEUNKNOWN for another reason than an abort. */
   readonly writeOutcome: { isUnknown: boolean };
+  /** Throws to refuse a write to the tree before it is queued. The unordered counterpart does not share it. */
+  checkWrite: (path: string) => void = () => undefined;
   private readonly isOrdered: boolean;
   private readonly noteOutcome: ResponseHook = (code) => {
     if (code === ErrorCode.OUTCOMEUNKNOWN) this.writeOutcome.isUnknown = true;
@@ -75,6 +77,7 @@ export class RequestSender {
       signal?.throwIfAborted();
       const Request = signal ? AbortableRequest : PromisedRequest;
       const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
+      if (request.isWrite && type !== 'addAuth') this.checkWrite(path);
       request.isOrdered = this.isOrdered;
       const { chroot } = this.core;
       encodeOperationInto(chroot === null ? resolved : chroot.operationToServer<Operation>(resolved), request);

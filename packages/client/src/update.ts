@@ -14,7 +14,7 @@ import { GroveError, withAccessors } from './session';
 export type Updater = (current: DataResult | null) => DataInput | Promise<DataInput>;
 
 interface UpdateTarget {
-  getData(path: string, options: ReadOptions): Promise<DataResult>;
+  readonly unordered: { getData(path: string, options: ReadOptions): Promise<DataResult> };
   put(path: string, data: DataInput, options: ClientPutOptions): Promise<PutResult>;
 }
 
@@ -32,12 +32,13 @@ export async function update(
 ): Promise<UpdateResult> {
   checkFunction(change, 'the update function');
   checkKnownOptions(options, updateTypes);
+  sender.checkWrite(path);
   const { signal } = options;
   for (let conflicts = 0; ; conflicts++) {
     // The first read is linearizable, so that `change` never throws because of a stale value. After a conflict, the session has already
     // seen the newer state.
     const consistency = conflicts === 0 ? 'linearizable' : 'local';
-    const current = await client.getData(path, { consistency, ...signalOf(options) }).catch((error: unknown) => {
+    const current = await client.unordered.getData(path, { consistency, ...signalOf(options) }).catch((error: unknown) => {
       if (error instanceof GroveError && error.code === ErrorCode.NONODE) return null;
       throw error;
     });

@@ -62,6 +62,8 @@ export class Barrier {
 
   private write(options: WaitOptions, call: (client: GroveClient) => Promise<unknown>): Promise<unknown> {
     const { sessions } = this;
-    return sessions.writes.track(boundedCall(this.path, options, async (signal) => call(await abortable(signal, sessions.client()))));
+    return sessions.writes.track(
+      boundedCall(this.path, options, async (signal) => call(await abortable(signal, sessions.writer(this.path)))),
+    );
   }
 }

@@ -41,9 +41,9 @@ export class Counter {
   }
 
   private async addUnlessAborted(difference: number, signal: AbortSignal): Promise<number> {
-    const client = await this.sessions.client();
+    const client = await this.sessions.writer(this.path);
     for (;;) {
-      const { value, version } = await this.read(client, 'local');
+      const { value, version } = await this.read(client.unordered, 'local');
       signal.throwIfAborted();
       const next = value + difference;
       if (!Number.isSafeInteger(next)) throw new RangeError(`${this.path}: ${value} + ${difference} is not a safe integer`);

@@ -11,7 +11,8 @@ import { afterThrottling, remove } from './znodes';
 
 /**
  * A lock, semaphore permit or leadership that this process holds. It is held until `release` is called, its `await using` block exits, or
- * it is lost. If the session fails, `signal` is aborted before another client can acquire the lock.
+ * it is lost. If the session fails, `signal` is aborted before another client can acquire the lock. After a loss, the client's writes
+ * fail with LOCKEXPIRED until the hold is released.
  */
 export class Hold implements AsyncDisposable {
   /**
@@ -24,6 +25,7 @@ export class Hold implements AsyncDisposable {
   private readonly stopCounting: () => void;
   private removal: Promise<void> | null = null;
   private isLost = false;
+  private guardsWrites = true;
 
   /**
    * Only the recipes construct instances of this class.
@@ -70,7 +72,7 @@ export class Hold implements AsyncDisposable {
    * @throws {@link GroveError} NOAUTH if the deletion is denied. The deletion is then retried in the background.
    */
   release(options?: WaitOptions): Promise<void> {
-    this.lose('released');
+    this.end();
     this.removal ??= remove(this.sessions, this.client, this.znode).finally(this.stopCounting);
     return boundedWait(this.path, options, this.removal);
   }
@@ -88,8 +90,17 @@ export class Hold implements AsyncDisposable {
    * @internal
    */
   forget(): void {
-    this.lose('released');
+    this.end();
     this.stopCounting();
+  }
+
+  /**
+   * Makes the application's writes independent of this hold, because none of its code runs under the hold any more.
+   * @internal
+   */
+  stopGuarding(): void {
+    this.guardsWrites = false;
+    this.sessions.holds.lost.delete(this);
   }
 
   /** Aborts the signal but keeps the lock node until `release` is called, so that running work can stop before the next holder starts. */
@@ -118,22 +129,34 @@ export class Hold implements AsyncDisposable {
   }
 
   private checkSession(): void {
-    if (this.isLost) return;
     const { state } = this.client;
+    const isValid = state === 'CONNECTED' || state === 'CONNECTING';
+    // This includes a recalled hold, whose work may write for as long as the lock is valid.
+    if (!isValid) this.blockWrites();
     // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before the client
     // receives the response to its close request.
     if (isSessionEnded(state) || this.isClosing) this.lose('session over');
-    else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
+    else if (!isValid) this.lose('in doubt');
   }
 
   private get isClosing(): boolean {
     return this.client.closing.aborted || this.sessions.recalling.aborted;
   }
 
+  private blockWrites(): void {
+    if (this.guardsWrites) this.sessions.holds.lost.add(this);
+  }
+
+  private end(): void {
+    this.stopGuarding();
+    this.stopListening();
+    this.lose('released');
+  }
+
   private lose(reason: LossReason): void {
+    if (reason === 'deleted' || reason === 'access revoked') this.blockWrites();
     if (this.isLost) return;
     this.isLost = true;
-    this.stopListening();
     this.controller.abort(
       reason === 'session over' ? sessionOverError(this.path, this.client, this.isClosing) : new HoldLostError(this.path, reason),
     );

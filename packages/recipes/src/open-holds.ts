@@ -5,6 +5,8 @@ import type { GroveClient } from '@grove/client';
  * may be running.
  */
 export class OpenHolds {
+  /** The lost holds under which the application may still be working. Its writes fail while there is one. */
+  readonly lost = new Set<{ readonly path: string }>();
   private readonly counts = new WeakMap<GroveClient, number>();
   private readonly listeners = new Set<() => void>();
 

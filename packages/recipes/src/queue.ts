@@ -113,8 +113,8 @@ export class Queue {
     const prefix = entryPrefix(priority);
     const path = delayMs === 0 ? `${this.entries}/${prefix}` : `${this.delayed}/${prefix}${Math.ceil(delayMs)}ms-`;
     const added = this.run(options, async (call) => {
-      const client = await call.client();
-      await call.wait(ensureDirectories(this.sessions, client, this.path));
+      const client = await call.wait(this.sessions.writer(this.path));
+      await call.wait(ensureDirectories(this.sessions, client.unordered, this.path));
       await call.wait(createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
     });
     await this.sessions.writes.track(added);
@@ -146,10 +146,12 @@ export class Queue {
         hold.signal.throwIfAborted();
       } catch (error) {
         const released = claim.backOff(backoffMs(attempts.count, options)).then(() => claim.release());
+        hold.stopGuarding();
         hold.recall();
         await call.waitAfterWork(client, hold.path, released).catch(() => undefined);
         throw error;
       }
+      hold.stopGuarding();
       const completed = claim.complete().finally(() => claim.release());
       await call.waitAfterWork(client, hold.path, completed);
       return result;
@@ -175,6 +177,7 @@ export class Queue {
       const searchLock = deadline.isImmediate
         ? null
         : await acquire(sessions, `${path}/line`, exclusiveLock, { signal }, deadline.progress);
+      searchLock?.stopGuarding();
       try {
         return await this.search(client, call);
       } finally {

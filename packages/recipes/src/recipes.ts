@@ -45,7 +45,8 @@ export class Recipes implements AsyncDisposable {
 
   /**
    * The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. Its listeners and
-   * `addWatch` watches end with its session; `onState` and `cache` outlast it.
+   * `addWatch` watches end with its session; `onState` and `cache` outlast it. Its writes fail with LOCKEXPIRED while a lost
+   * lock is unreleased.
    */
   get client(): GroveClient {
     return this.sessions.latest;
@@ -64,7 +65,7 @@ export class Recipes implements AsyncDisposable {
     return this.sessions.onState(listener);
   }
 
-  /** Calls `listener` when the session is replaced or a recipe cannot be restored. Returns a function that removes the listener. */
+  /** Calls `listener` when the session is replaced or a recipe must try again. Returns a function that removes the listener. */
   onEvent(listener: (event: RecipeEvent) => void): () => void {
     return this.sessions.onEvent(listener);
   }

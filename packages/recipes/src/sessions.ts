@@ -27,7 +27,10 @@ export interface SessionsPorts {
 export type RecipeEvent =
   /** The session ended and was replaced. All locks, permits and leaderships are lost; registrations and caches are being restored. */
   | { readonly type: 'renewed'; readonly sessionId: number; readonly previousSessionId: number }
-  /** A registration, cache or waiting call could not be restored, and tries again. `path` is `/` if the session could not be replaced. */
+  /**
+   * A registration, cache or waiting call could not be restored, or a recipe's write stays throttled, and it tries again. `path` is `/` if
+   * the session could not be replaced, and that of the write if it is throttled.
+   */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
 /** `close` waits for writing calls and for holders' tasks until none has ended for this long. */
@@ -108,6 +111,20 @@ export class Sessions {
     return this.opening;
   }
 
+  /** Like `client`, for a write that a recipe makes for the application, such as `Counter.add`. Read through its `unordered`. */
+  async writer(path: string): Promise<GroveClient> {
+    this.checkWrite(path);
+    await this.client();
+    return this.current;
+  }
+
+  /** The client cannot tell which lock protects a write of the application, so each depends on all of them (P12). */
+  private checkWrite(path: string): void {
+    if (this.holds.lost.size === 0 || this.isClosed) return;
+    const [hold] = this.holds.lost;
+    throw new GroveError(ErrorCode.LOCKEXPIRED, path, `this client has lost the lock ${hold?.path}; stop the work, and release that lock`);
+  }
+
   sleep(ms: number): Promise<void> {
     return this.ports.sleep(ms, this.closed);
   }
@@ -148,8 +165,12 @@ export class Sessions {
     this.reportState('CLOSED');
   }
 
-  /** Reports the states of a session, and replaces it when it ends. A session that the application has closed is replaced on demand. */
+  /**
+   * Guards the writes of a session, reports its states, and replaces it when it ends. A session that the application has closed is
+   * replaced on demand.
+   */
   private follow(client: GroveClient): void {
+    client.guardWrites((path) => this.checkWrite(path));
     const stop = client.onState((state) => {
       if (client === this.current) this.reportState(state);
       if (!isSessionEnded(state)) return;

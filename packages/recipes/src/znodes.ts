@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/client';
-import type { CreateOptions, DataInput, GroveClient, Stat } from '@grove/client';
+import type { CreateOptions, DataInput, GroveClient, GroveError, Stat } from '@grove/client';
 import { endsSession, hasCode } from './errors';
+import { REFUSED_RETRY_MS } from './sessions';
 import type { Sessions } from './sessions';
 
 const REMOVAL_RETRY_MS_MIN = 250;
@@ -13,16 +14,28 @@ export interface Created {
 
 /** Waits for the retry delay of a THROTTLEDOP. Rethrows any other error. */
 export function afterThrottling(sessions: Sessions, error: unknown): Promise<void> {
-  if (!hasCode(error, ErrorCode.THROTTLEDOP)) throw error;
-  return sessions.sleep(Math.max(10, (error as { readonly retryAfterMs?: number }).retryAfterMs ?? 0));
+  if (!isThrottled(error)) throw error;
+  return sessions.sleep(retryDelayMs(error));
 }
 
-/** Retries `operation` for as long as it fails with THROTTLEDOP. */
+function isThrottled(error: unknown): error is GroveError {
+  return hasCode(error, ErrorCode.THROTTLEDOP);
+}
+
+function retryDelayMs({ retryAfterMs }: GroveError): number {
+  return Math.max(10, retryAfterMs);
+}
+
+/** Retries `operation` for as long as it fails with THROTTLEDOP. Reports the cause once, unless the delay is brief. */
 export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
-  for (;;) {
+  for (let delayedMs = 0; ;) {
     try {
       return await operation();
     } catch (error) {
+      if (isThrottled(error) && delayedMs < REFUSED_RETRY_MS) {
+        delayedMs += retryDelayMs(error);
+        if (delayedMs >= REFUSED_RETRY_MS) sessions.notify({ type: 'failed', path: error.path, error });
+      }
       await afterThrottling(sessions, error);
     }
   }
@@ -67,14 +80,14 @@ export async function createContainers(sessions: Sessions, client: GroveClient, 
       if (hasCode(error, ErrorCode.NONODE)) return;
       // Ignore NOAUTH as well, because the caller may lack CREATE permission for this ancestor but have it for a deeper path.
       if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
-      if (hasCode(error, ErrorCode.NOAUTH) && (await client.exists(each)) === null) throw error;
+      if (hasCode(error, ErrorCode.NOAUTH) && (await client.unordered.exists(each)) === null) throw error;
     }
   }
 }
 
 async function isChrootMissing(client: GroveClient): Promise<boolean> {
   try {
-    return (await client.exists('/')) === null;
+    return (await client.unordered.exists('/')) === null;
   } catch (error) {
     if (hasCode(error, ErrorCode.NOAUTH)) return false;
     throw error;

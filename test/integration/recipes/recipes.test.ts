@@ -79,6 +79,60 @@ describe('lock', () => {
     await hold.release();
   });
 
+  test("P12: a lost lock blocks the application's writes, but not the recipes' own, until it is released", async () => {
+    await using own = await connectRecipes({ endpoints: grove.endpoints });
+    const registration = await own.register('/unreleased/service', 'a');
+    const hold = await own.lock('/unreleased/lock');
+    await other.client.delete(hold.znode);
+    await until('the lock is lost', 5_000, () => !hold.isHeld);
+    const writes = [
+      () => own.client.put('/unreleased/data', ''),
+      () => own.client.update('/unreleased/data', () => ''),
+      () => own.client.history.restore('/unreleased/data', own.client.lastZxid),
+      () => own.counter('/unreleased/counter').add(),
+      () => own.queue('/unreleased/queue').put(''),
+      () => own.barrier('/unreleased/barrier').create(),
+    ];
+    for (const write of writes) await expect(write()).rejects.toMatchObject({ code: ErrorCode.LOCKEXPIRED });
+    await registration.update('b');
+    expect(await own.elect('/unreleased/election', () => 'led')).toBe('led');
+    await hold.release();
+    for (const write of writes) await write();
+  });
+
+  test('P12: a recalled leader can write until its session ends', async () => {
+    await using own = await connectRecipes({ endpoints: grove.endpoints });
+    const hold = await own.campaign('/recalled');
+    hold.recall();
+    await own.client.put('/recalled-data', '');
+    await own.client.close();
+    await own.leader('/recalled');
+    await expect(own.client.put('/recalled-data', '')).rejects.toMatchObject({ code: ErrorCode.LOCKEXPIRED });
+  });
+
+  test("the loss of a waiting queue worker's internal lock does not block writes", async () => {
+    await using own = await connectRecipes({ endpoints: grove.endpoints });
+    const taken = own.queue('/searching').take(({ text }) => text);
+    await until('the worker searches', 5_000, () => own.client.checkWatches('/searching'));
+    await other.client.delete('/searching/line', { subtree: true });
+    await own.client.sync();
+    await own.queue('/searching').put('item');
+    expect(await taken).toBe('item');
+  });
+
+  test('reports once that its create stays throttled, and keeps waiting', async () => {
+    await using own = await connectRecipes({ endpoints: grove.endpoints });
+    const error = new GroveError(ErrorCode.THROTTLEDOP, '/locks/throttled', 'the data has reached the memory limit', 0, 250);
+    const create = jest.spyOn(own.client.unordered, 'create').mockRejectedValue(error);
+    const events: unknown[] = [];
+    own.onEvent((event) => {
+      events.push(event);
+      setTimeout(() => create.mockRestore(), 1_500);
+    });
+    expect(await own.lock('/locks/throttled', () => 'held', { timeoutMs: 10_000 })).toBe('held');
+    expect(events).toEqual([{ type: 'failed', path: '/locks/throttled', error }]);
+  });
+
   test('the call rejects if its work finishes after the lock was lost, and the lock can be acquired again in a new session', async () => {
     const events: string[] = [];
     const ownClient = await connectRecipes({ endpoints: grove.endpoints });

@@ -109,12 +109,13 @@ export class RecipesRun {
         try {
           await step();
         } catch (error) {
-          if (!(error instanceof Error) || !['HoldLostError', 'SESSIONEXPIRED', 'OUTCOMEUNKNOWN'].includes(error.name)) throw error;
+          if (!(error instanceof Error) || !['HoldLostError', 'LOCKEXPIRED', 'SESSIONEXPIRED', 'OUTCOMEUNKNOWN'].includes(error.name))
+            throw error;
         }
         await this.pauseOf(process, 400);
       }
     };
-    const work = (kind: Kind) => (hold: Hold) => this.work(process, kind, hold);
+    const work = (kind: Kind) => (hold: Hold) => this.work(process, recipes, kind, hold);
     await Promise.all([
       again(() => recipes.lock('/lock', work('lock'))),
       again(() => recipes.elect('/leader', work('leader'))),
@@ -154,7 +155,7 @@ export class RecipesRun {
     this.written = Math.max(this.written, next);
   }
 
-  private async work(process: RecipesProcess, kind: Kind, hold: Hold): Promise<void> {
+  private async work(process: RecipesProcess, recipes: Recipes, kind: Kind, hold: Hold): Promise<void> {
     this.holds += 1;
     process.held.set(kind, hold);
     this.trace.add(process.name, `acquires (${kind})`);
@@ -166,7 +167,11 @@ export class RecipesRun {
       // fired.
       this.checkExclusion();
     }
-    if (!hold.isHeld) this.lost += 1;
+    if (!hold.isHeld) {
+      this.lost += 1;
+      const outcome = await recipes.client.put('/stale', '').then(() => 'success', String);
+      if (!outcome.includes('LOCKEXPIRED')) this.fail(`a write of ${process.name} under a lost lock ended with ${outcome}`);
+    }
     process.held.delete(kind);
     this.trace.add(process.name, `${hold.isHeld ? 'releases' : 'has lost'} (${kind})`);
   }

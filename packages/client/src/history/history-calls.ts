@@ -63,6 +63,8 @@ export interface HistoryConnection {
   readonly clientName?: string;
   readonly auth: readonly Auth[];
   readonly closing: AbortSignal;
+  /** Throws to refuse a write before it is sent. */
+  readonly checkWrite?: (path: string) => void;
 }
 
 export interface HistoryCall<Response> {
@@ -121,6 +123,7 @@ export class HistoryCalls {
     const { core, closing } = this.connection;
     const { path, signal } = call;
     signal?.throwIfAborted();
+    if (call.isWrite === true) this.connection.checkWrite?.(path);
     const stop = new AbortController();
     const delivery: Delivery = { unrefused: 0 };
     const checkOpen = (): void => {

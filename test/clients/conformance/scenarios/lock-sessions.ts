@@ -14,10 +14,16 @@ export const lockSessionScenarios: Scenarios = {
     expect([owners.length, new Set(owners).size]).toEqual([3, 1]);
   },
 
-  "P12: a holder's stalled write never takes effect after the lock has expired": async ({ admin, connect, driver, network, root }) => {
+  "P12: neither a holder's stalled write nor its retry takes effect after the lock has expired": async ({
+    admin,
+    connect,
+    driver,
+    network,
+    root,
+  }) => {
     const proxies = await network();
     const holder = await connect({ endpoints: proxies.endpoints, sessionTimeoutMs: 4_000 });
-    await holder.open('lock', { path: `${root}/lock` });
+    const lock = await holder.open('lock', { path: `${root}/lock` });
     proxies.partition();
     const outcome = holder.call('put', { path: root, data: 'stalled' }).then(() => 'success', String);
     await eventually(() => childCount(admin, `${root}/lock`), 0);
@@ -25,7 +31,13 @@ export const lockSessionScenarios: Scenarios = {
     proxies.heal();
     // The TypeScript client sends its writes in the session of its locks.
     expect(await outcome).toMatch(driver.name === 'typescript' ? /SESSIONEXPIRED|OUTCOMEUNKNOWN|CONNECTIONLOSS/ : /LOCKEXPIRED/);
+    // The recipes continue, in a new session.
+    await holder.open('register', { path: `${root}/service`, data: '' });
+    await (await holder.open('lock', { path: `${root}/other` })).ask('release');
+    await failure(holder.call('put', { path: root, data: 'retried' }), 'LOCKEXPIRED');
     expect(await admin.getData(root, { consistency: 'linearizable' })).toMatchObject({ stat: { version: 1 } });
+    await failure(lock.ask('release'), 'LOCKLOST');
+    expect(await holder.call('put', { path: root, data: 'unlocked' })).toMatchObject({ stat: { version: 2 } });
   },
 
   'P12: 100 waiters of one client acquire a lock in turn': async ({ client, root: path }) => {

@@ -1,9 +1,10 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ErrorCode } from '@grove/client';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
 import { Interrupted, checkPath, firstConnectionMs } from '../../client/context';
 import type { Context } from '../../client/context';
-import { CliError, formatError, usageError } from '../../errors/cli-error';
+import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { recipesPackage } from '../../locks/load-recipes';
 import { duration, readQueue, shownName } from '../../locks/lock-queue';
 import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
@@ -127,10 +128,17 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   // Ignore errors from the progress report, because the pending call to acquire the lock reports the same errors.
   report().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, `still waiting for ${path} (use --wait to set a time limit)`);
-  // A waiting call reports only its failures, about once per second.
-  const retries = new RetryReport(context, `wait for ${path}`, (quietMs) => grove.state === 'CONNECTED' && quietMs > 2 * POLL_INTERVAL_MS);
+  // A waiting call reports only its failures, about once per second. It reports throttling once, so silence is then no recovery.
+  let isThrottled = false;
+  const retries = new RetryReport(
+    context,
+    `wait for ${path}`,
+    (quietMs) => !isThrottled && grove.state === 'CONNECTED' && quietMs > 2 * POLL_INTERVAL_MS,
+  );
   const stopListening = grove.onEvent((event) => {
-    if (event.type === 'failed') retries.failed(event.error);
+    if (event.type !== 'failed') return;
+    isThrottled = hasCode(event.error, ErrorCode.THROTTLEDOP);
+    retries.failed(event.error);
   });
   try {
     return await acquired;

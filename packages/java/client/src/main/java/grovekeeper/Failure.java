@@ -102,7 +102,8 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
                     case BADVERSION -> "the znode has changed; read it again, or use update";
                     case NOTEMPTY -> "the znode has children; delete them first, or use deleteSubtree";
                     case NOAUTH -> "permission denied; check the credentials, the ACL and the access policy";
-                    case LOCKEXPIRED -> "the client's locks expired before the write arrived; acquire them again";
+                    case LOCKEXPIRED ->
+                        "the client's locks expired before the write arrived; stop the work, and close them";
                     default -> "see Grove's error reference";
                 };
         return code + (path.isEmpty() ? "" : ": " + path) + ": " + text;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * A held lock, semaphore permit or leadership. The client renews it until it is closed or lost, and a lost lock is never
  * restored. It is not reentrant, and belongs to no thread. A write that the client begins meanwhile takes effect before the
- * next holder is admitted, or never.
+ * next holder is admitted, or never. After a loss, the client's writes fail with {@code LOCKEXPIRED} until the lock is closed.
  */
 public final class Lock implements AutoCloseable {
     static final String NODE_GONE = "the lock node was deleted, or its session has ended";
@@ -67,6 +67,10 @@ public final class Lock implements AutoCloseable {
         return end.get() == null;
     }
 
+    boolean isLost() {
+        return !isHeld() && !end.get().equals(RELEASED);
+    }
+
     /** Returns a stage that completes with the cause if the lock is lost. It never completes after a normal release. */
     public CompletionStage<GroveException> whenLost() {
         return lost.minimalCompletionStage();
@@ -107,8 +111,10 @@ public final class Lock implements AutoCloseable {
 
     /** Returns false if the lock was lost. */
     boolean release() {
-        if (isHeld() && end.compareAndSet(null, RELEASED)) {
-            onEnded();
+        boolean wasHeld = isHeld() && end.compareAndSet(null, RELEASED);
+        claim.core.guard.held.remove(this);
+        if (wasHeld) {
+            nextRenewal.cancel(false);
             claim.release();
         }
         return end.get().equals(RELEASED);
@@ -144,7 +150,10 @@ public final class Lock implements AutoCloseable {
 
     void lose(String reason) {
         if (end.compareAndSet(null, reason)) {
-            onEnded();
+            nextRenewal.cancel(false);
+            if (!claim.isLock()) {
+                claim.core.guard.held.remove(this);
+            }
             if (!claim.core.lifecycle.isClosed()) {
                 Lifecycle.LOG.warn("Lost {}: {}", claim.path, reason);
             }
@@ -152,10 +161,5 @@ public final class Lock implements AutoCloseable {
                     () -> lost.complete(GroveException.of(Code.LOCKLOST, claim.path, reason)));
             work.thenRun(claim::releaseInBackground);
         }
-    }
-
-    private void onEnded() {
-        nextRenewal.cancel(false);
-        claim.core.guard.held.remove(this);
     }
 }

@@ -1,5 +1,6 @@
 package grovekeeper;
 
+import grovekeeper.GroveException.Code;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -7,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps a write that begins under a lock from taking effect under the next holder. The write is conditional on the lock's
- * session, which covers an expiry, and a release waits for the write.
+ * session, which covers an expiry, and a release waits for the write. No write begins while a lost lock is unreleased.
  */
 final class LockGuard {
-    /** The locks and registrations that have neither been released nor reported as lost. */
+    /** The locks that the application has not released, including lost ones, and the current registrations. */
     final Set<Lock> held = ConcurrentHashMap.newKeySet();
 
     private final Set<Write> running = ConcurrentHashMap.newKeySet();
@@ -20,13 +21,14 @@ final class LockGuard {
         /** Is 0 if the client holds no lock. */
         final long lockSessionId;
 
+        private final List<Lock> locks;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
         private Write() {
             // In this order, a concurrent release either waits for the write, or has ended its lock before the write.
             running.add(this);
-            lockSessionId = held.stream()
-                    .filter(lock -> lock.claim.isLock())
+            locks = held.stream().filter(lock -> lock.claim.isLock()).toList();
+            lockSessionId = locks.stream()
                     .mapToLong(lock -> lock.claim.sessionId())
                     .min()
                     .orElse(0);
@@ -39,8 +41,19 @@ final class LockGuard {
         }
     }
 
-    Write beginWrite() {
-        return new Write();
+    /** Begins a write of the application. The client cannot tell which lock protects it, so it depends on all of them. */
+    Write beginWrite(String path) {
+        var write = new Write();
+        for (Lock lock : write.locks) {
+            if (lock.isLost() && !lock.claim.core.lifecycle.isClosed()) {
+                write.close();
+                throw GroveException.of(
+                        Code.LOCKEXPIRED,
+                        path,
+                        "this client has lost the lock " + lock.claim.path + "; stop the work, and close that lock");
+            }
+        }
+        return write;
     }
 
     /** Waits until each write that has begun so far has a result, or has been abandoned. */

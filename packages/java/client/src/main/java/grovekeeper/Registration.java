@@ -1,6 +1,10 @@
 package grovekeeper;
 
+import static grove.v1.CoordinationServiceGrpc.getSetDataMethod;
+
 import com.google.protobuf.ByteString;
+import grove.v1.Coordination.CallOptions;
+import grove.v1.Coordination.SetDataRequest;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
@@ -28,12 +32,19 @@ public final class Registration implements AutoCloseable {
 
     /** Replaces the instance's data. If this method fails, the registration keeps or restores its previous data. */
     public void update(byte[] data) throws InterruptedException {
+        String node = node();
+        var request = SetDataRequest.newBuilder()
+                .setPath(client.absolute(node))
+                .setData(ByteString.copyFrom(data))
+                .build();
         try {
-            client.set(node(), data);
+            // Unlike `set`, this write does not depend on the client's locks.
+            client.core.requests.write(
+                    getSetDataMethod(), request, node, CallOptions.getDefaultInstance(), client.deadline());
         } catch (GroveException.NoNode e) {
             // The instance is about to be registered again, with the new data.
         }
-        this.data = ByteString.copyFrom(data);
+        this.data = request.getData();
         applyData();
     }
 

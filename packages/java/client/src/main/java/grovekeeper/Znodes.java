@@ -178,7 +178,7 @@ public sealed class Znodes permits GroveClient {
 
     /** Atomically replaces a znode's data. {@code change} gets null for a missing znode, must not return null, and may run again. */
     public Node update(String path, UnaryOperator<byte[]> change) throws InterruptedException {
-        try (var write = core.guard.beginWrite()) {
+        try (var write = core.guard.beginWrite(path)) {
             return update(path, change, write);
         }
     }
@@ -359,7 +359,7 @@ public sealed class Znodes permits GroveClient {
     private <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, boolean needsSession) throws InterruptedException {
         Deadline deadline = deadline();
-        try (var write = core.guard.beginWrite()) {
+        try (var write = core.guard.beginWrite(path)) {
             CallOptions session = needsSession ? core.session.options(deadline) : NO_OPTIONS;
             return send(method, request, path, session, write, deadline);
         }

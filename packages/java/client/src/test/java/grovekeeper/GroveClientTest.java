@@ -76,6 +76,23 @@ class GroveClientTest {
     }
 
     @Test
+    void aLostLockBlocksWritesButNotRecipesUntilItIsClosed() throws Exception {
+        try (var grove = connect();
+                var registration = grove.register("/unreleased/service", bytes("a"))) {
+            Lock lock = grove.lock("/unreleased/lock");
+            grove.delete(lock.node());
+            eventually(() -> !lock.isHeld());
+            var refusal = assertThrows(GroveException.class, () -> grove.update("/unreleased", old -> bytes("stale")));
+            assertEquals(GroveException.Code.LOCKEXPIRED, refusal.code());
+            registration.update(bytes("b"));
+            assertEquals("b", grove.get(registration.node()).text());
+            grove.lock("/unreleased/other").close();
+            assertThrows(GroveException.LockLost.class, lock::close);
+            assertEquals(1, grove.put("/unreleased", bytes("free")).version());
+        }
+    }
+
+    @Test
     void closingTheClientEndsALeadersTaskBeforeItsLeadership() throws Exception {
         var started = new CountDownLatch(1);
         var leaderAtTheEnd = new CompletableFuture<Optional<Leader>>();
