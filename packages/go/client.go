@@ -101,6 +101,7 @@ func (c *Client) handshake(ctx context.Context) error {
 	}
 	// A cluster that refuses anonymous clients still lets a session start, so that it can log in.
 	err = c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+		call.AllowReadOnly = c.config.AllowReadOnly
 		_, err := conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
 		return err
 	})
@@ -111,8 +112,10 @@ func (c *Client) handshake(ctx context.Context) error {
 	timeout := max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second))
 	c.owned.Add(2)
 	c.locked(func() {
-		c.main = c.openSession(session.Options{Timeout: timeout, Renewable: true})
-		c.recipes = c.openSession(session.Options{Timeout: c.config.SessionTimeout, Renewable: true, Independent: true})
+		c.main = c.openSession(session.Options{Timeout: timeout, Renewable: true, AllowReadOnly: c.config.AllowReadOnly})
+		c.recipes = c.openSession(session.Options{
+			Timeout: c.config.SessionTimeout, Renewable: true, Independent: true, AllowReadOnly: c.config.AllowReadOnly,
+		})
 		c.stateSource = c.main
 	})
 	if _, err = c.WhoAmI(ctx); err != nil || level >= minFeatureLevel {

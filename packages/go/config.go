@@ -56,6 +56,9 @@ type Config struct {
 	// takes to carry messages does not count. Established watches and queued lock requests are retried without a limit.
 	// Default: 30 s.
 	RetryTimeout time.Duration
+	// AllowReadOnly allows reads from a replica that has no leader, which can be stale without a bound. By default, reads wait
+	// for a leader, like writes.
+	AllowReadOnly bool
 	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:
 	// [slog.Default].
 	Logger *slog.Logger

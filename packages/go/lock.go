@@ -15,8 +15,6 @@ import (
 // watchDelay postpones the watch on a holder's own lock node, so that a short hold needs none. The release reports a loss too.
 const watchDelay = 20 * time.Millisecond
 
-var errSuspended = errors.New("the session was not confirmed in time; the cluster was unreachable or the process was paused")
-
 // Lock is a held lock, semaphore permit or leadership. It lasts until it is released or lost. A lost lock is never restored.
 //
 // Every write that the client begins before the release, in any goroutine, takes effect before the lock passes on, or
@@ -196,7 +194,7 @@ func (l *Lock) check() {
 	if c := l.node.client; c.ctx.Err() != nil {
 		l.loseLocked(context.Cause(c.ctx))
 	} else if clock.Until(*c.recipes.validUntil.Load()) <= 0 {
-		l.loseLocked(errSuspended)
+		l.loseLocked(c.recipes.suspension())
 	}
 }
 

@@ -47,8 +47,9 @@ type sessionStream struct {
 	// them for the current session. Only run uses both.
 	login       login
 	hasLoggedIn bool
-	// validUntil is core.ValidUntil, for readers that cannot take client.mu.
+	// validUntil and lastError are those of core, for readers that cannot take client.mu.
 	validUntil atomic.Pointer[time.Time]
+	lastError  atomic.Pointer[error]
 
 	// The remaining fields require client.mu. nodes holds the znodes that recipes are creating, using or deleting.
 	nodes map[*ownedNode]struct{}
@@ -70,6 +71,7 @@ func (c *Client) openSession(options session.Options) *sessionStream {
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
 	s.validUntil.Store(&time.Time{})
+	s.lastError.Store(new(error))
 	options.Wake = func() { signal(s.wakeup) }
 	s.core = session.New(&c.queue, options)
 	go func() {

@@ -2,6 +2,8 @@ package grove
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -22,6 +24,7 @@ const (
 	// StateSuspended means that the leader has not confirmed the session for two thirds of its timeout. Locks are lost.
 	StateSuspended State = "SUSPENDED"
 	// StateConnectedReadOnly is like StateSuspended, but a replica without a leader serves reads, which can be stale.
+	// It requires [Config.AllowReadOnly].
 	StateConnectedReadOnly State = "CONNECTED_READ_ONLY"
 	// StateExpired means that the session has ended. StateConnected follows after the client has replaced it.
 	StateExpired State = "EXPIRED"
@@ -96,6 +99,9 @@ func (s *sessionStream) refresh(now time.Time) {
 	if until := s.core.ValidUntil(); until != *s.validUntil.Load() {
 		s.validUntil.Store(new(until))
 	}
+	if err := s.core.LastError; err != *s.lastError.Load() {
+		s.lastError.Store(new(err))
+	}
 	if s.core.IsReady() {
 		s.setback = ""
 	}
@@ -126,11 +132,20 @@ func (s *sessionStream) refresh(now time.Time) {
 		return
 	}
 	if state == StateSuspended || state == StateConnectedReadOnly {
-		s.loseLocks(errSuspended)
+		s.loseLocks(s.suspension())
 	}
 	s.state = state
 	close(s.stateChanged)
 	s.stateChanged = make(chan struct{})
+}
+
+// suspension returns why the locks of a suspended session are lost. It does not require client.mu.
+func (s *sessionStream) suspension() error {
+	if err := *s.lastError.Load(); err != nil {
+		// The error is not wrapped, because its code describes a connection, not the lock.
+		return fmt.Errorf("the session was not confirmed in time (last error: %s)", err.Error())
+	}
+	return errors.New("the session was not confirmed in time, for example because the process was paused")
 }
 
 // loseLocks requires client.mu.

@@ -117,3 +117,11 @@ def test_another_cluster_is_refused(grove_replica: Replica) -> None:
 def test_tls_to_a_plaintext_replica_is_reported(grove_replica: Replica) -> None:
     with pytest.raises((grovekeeper.TlsError, grovekeeper.ConnectionLossError), match=r"TLS"):
         connect(grove_replica.endpoints, tls=grovekeeper.Tls(), connect_timeout=1)
+
+
+def test_views_are_not_live_at_a_replica_without_a_leader(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    with client.cache("/c") as cache, client.discover("/s") as discovery, client.observe("/e") as observer:
+        eventually(lambda: cache.live and discovery.live and observer.live)
+        with monkeypatch.context() as patch:
+            patch.setattr(client._connection.main.core.monitor, "is_read_only", True)
+            assert (cache.live, discovery.live, observer.live) == (False, False, False)

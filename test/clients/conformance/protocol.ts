@@ -27,6 +27,7 @@ export interface ConnectArguments {
   readonly clientName?: string;
   readonly states?: boolean;
   readonly sessionTimeoutMs?: number;
+  readonly allowReadOnly?: boolean;
   readonly connectTimeoutMs?: number;
   readonly clusterId?: string;
   readonly user?: string;

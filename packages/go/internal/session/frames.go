@@ -18,7 +18,7 @@ const (
 	frameBytes = 1 << 20
 	// envelopeBytes is the space in a frame for the fields around one operation.
 	envelopeBytes = 1024
-	// readOnlyAfter is the number of failed connections after which a replica without a leader is accepted.
+	// readOnlyAfter is the number of failed connections after which AllowReadOnly accepts a replica without a leader.
 	readOnlyAfter = 2
 )
 
@@ -71,7 +71,7 @@ func (s *Session) NextFrame(now time.Time) []byte {
 
 func (s *Session) startFrame() []byte {
 	frame := &pb.SessionRequest{EventCursors: true}
-	readOnly := s.options.Renewable && s.failures >= readOnlyAfter
+	readOnly := s.options.AllowReadOnly && s.failures >= readOnlyAfter
 	if s.ID == 0 {
 		s.isRetired = false
 		timeoutMs := int32(min(s.options.Timeout.Milliseconds(), math.MaxInt32))

@@ -13,8 +13,10 @@ import (
 type Options struct {
 	// Timeout is the requested session timeout, or 0 for the server's default.
 	Timeout time.Duration
-	// Renewable makes the session continue as a new one after it has expired, and read from a replica without a leader.
+	// Renewable makes the session continue as a new one after it has expired.
 	Renewable bool
+	// AllowReadOnly lets the session read from a replica without a leader. It requires Renewable.
+	AllowReadOnly bool
 	// Independent makes the session's requests neither wait for those of other sessions nor delay them. The session is
 	// dormant until its first request.
 	Independent bool

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ._arguments import checked_duration
+from ._arguments import checked_duration, checked_flag
 from ._chroot import Chroot
 from ._client_name import client_name_header
 
@@ -94,6 +94,7 @@ class Settings:
     tls: TlsSource | None
     timeout: float
     session_timeout: float
+    allow_read_only: bool
 
 
 def resolve_settings(
@@ -109,6 +110,7 @@ def resolve_settings(
     tls: Tls | None = None,
     timeout: float,
     session_timeout: float,
+    allow_read_only: bool = False,
 ) -> Settings:
     """Validates the arguments. The environment is read only without `endpoints`: its secrets belong to its cluster."""
     variables = os.environ.items() if endpoints is None else ()
@@ -139,6 +141,7 @@ def resolve_settings(
         tls=None if tls is None else TlsSource(tls),
         timeout=checked_duration("timeout", timeout),
         session_timeout=checked_duration("session_timeout", session_timeout),
+        allow_read_only=checked_flag("allow_read_only", allow_read_only),
     )
 
 

@@ -20,7 +20,7 @@ type client struct {
 func open(ctx context.Context, r *request) (*grove.Client, error) {
 	config := grove.Config{
 		Endpoints: r.Endpoints, Chroot: r.Chroot, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
-		ClientName: r.ClientName, SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond,
+		ClientName: r.ClientName, SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond, AllowReadOnly: r.AllowReadOnly,
 	}
 	if len(r.Endpoints) == 0 {
 		config.Endpoints = nil

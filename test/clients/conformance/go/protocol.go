@@ -22,6 +22,7 @@ type request struct {
 	Data, Cursor                                  []byte
 	Linearizable, Sequential, Parents, Resume     bool
 	Subtree, Recursive, Unobserved, States, Close bool
+	AllowReadOnly                                 bool
 	MinZxid, TTLMs, DelayMs, CountHard, BytesHard int64
 	PageSize, Permits                             int32
 	Waiters, Count                                int

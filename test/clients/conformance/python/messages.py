@@ -41,6 +41,7 @@ def connect_options(request: Json) -> Json:
         "chroot": request.get("chroot"),
         "session_timeout": seconds(request, "sessionTimeoutMs"),
         "connect_timeout": seconds(request, "connectTimeoutMs"),
+        "allow_read_only": request.get("allowReadOnly"),
         "cluster_id": request.get("clusterId"),
         "client_name": request.get("clientName"),
         # The `pipeline` call stands for an explicit pipeline, whose reads are strict. The asyncio style uses tasks.

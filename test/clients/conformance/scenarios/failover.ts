@@ -1,5 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { needing } from '../capabilities';
-import { childCount, eventually, upTo, type ScenarioContext, type Scenarios } from '../scenario';
+import { childCount, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
+
+const STALENESS_BOUND_MS = 2_000;
 
 type ReplicaAction = (id: number) => unknown;
 
@@ -61,12 +64,38 @@ export const failoverScenarios: Scenarios = {
     await lock.ask('release');
   },
 
+  'P13: a replica without a leader serves reads only with allowReadOnly': needing('sessionStream', async (context) => {
+    const { admin, clusters, connect, together, root: path } = context;
+    const { main } = clusters;
+    const [kept = 0, ...frozen] = main.ids;
+    const endpoints = main.endpoints([kept]);
+    await admin.setData(path, 'old');
+    const client = await connect({ endpoints, states: true });
+    await client.call('sync', { path });
+    try {
+      await together(async () => {
+        for (const id of frozen) main.pause(id);
+        await Promise.all([eventually(async () => (await main.status(kept)).ready, false), sleep(STALENESS_BOUND_MS)]);
+      });
+      const tolerant = await connect({ endpoints, allowReadOnly: true });
+      expect(await tolerant.call('getData', { path })).toMatchObject({ data: 'old' });
+      await failure(client.call('getData', { path, timeoutMs: 3_000 }), 'TIMEOUT', 'OPERATIONTIMEOUT', 'CONNECTIONLOSS');
+      expect(client.received('state').map(({ state }) => state)).not.toContain('CONNECTED_READ_ONLY');
+    } finally {
+      await together(async () => {
+        for (const id of frozen) main.resume(id);
+        await main.waitReady();
+      });
+    }
+    expect(await client.call('getData', { path })).toMatchObject({ data: 'old' });
+  }),
+
   'P6: a read from a replica without a leader does not overtake the watch or the cache': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, network, together, root: path } = context;
     const { main } = clusters;
     const [kept = 0, ...frozen] = main.ids;
     const proxies = await network(main.endpoints([kept]));
-    const client = await connect({ endpoints: proxies.endpoints });
+    const client = await connect({ endpoints: proxies.endpoints, allowReadOnly: true });
     await client.call('sync', { path });
     const [watch, cache] = [await client.open('polledWatch', { path }), await client.open('cache', { path })];
     proxies.partition();
@@ -78,10 +107,8 @@ export const failoverScenarios: Scenarios = {
         await eventually(async () => (await main.status(kept)).ready, false);
       });
       proxies.heal();
-      const read = { op: 'getData', path, timeoutMs: context.driver.name === 'typescript' ? 2_000 : 10_000 } as const;
+      const read = { op: 'getData', path, timeoutMs: 10_000 } as const;
       const [outcome] = (await client.call('pipeline', { operations: [read], watch: watch.id, cache: cache.id })).outcomes;
-      // The TypeScript client waits for a leader unless it has `allowReadOnly`.
-      if (context.driver.name === 'typescript' && outcome?.error !== undefined) return;
       expect(outcome).toMatchObject({ result: { data: 'new' }, cached: { data: 'new' }, events: [{ data: 'new' }] });
     } finally {
       await together(async () => {

@@ -29,6 +29,19 @@ export const sessionScenarios: Scenarios = {
     await client.awaitEvents('sessionLost');
   },
 
+  'a holder learns that an operator has closed its session': needing('sessionStream', async (context) => {
+    const { admin, clusters, connect, driver, root: path } = context;
+    const lock = await (await connect({ sessionTimeoutMs: 4_000 })).open('lock', { path });
+    const [name] = (await admin.getChildren(path, { consistency: 'linearizable' })).children;
+    const { stat } = await admin.getData(`${path}/${name}`);
+    await terminateSession(clusters.main.endpoint(1), stat.ownerSessionId, { auth: superuser.auth });
+    await lock.awaitEvents('lost');
+    const { message } = await failure(lock.ask('release'), 'LOCKLOST');
+    expect(message).not.toMatch(/unreachable|paused/);
+    // The TypeScript recipes report only the state of the session.
+    if (driver.name !== 'typescript') expect(message).toContain('an operator has closed the session');
+  }),
+
   'calls, watches and caches continue after an operator has closed the session': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, driver, network, root: path } = context;
     const [endpoint, operator] = [clusters.main.endpoint(1), { auth: superuser.auth }];

@@ -53,7 +53,7 @@ class SubtreeMirror(Mirror):
 
     @property
     def live(self) -> bool:
-        return super().live and self._watches.is_restored and not self._is_stale and self._backlog is None
+        return super().live and not self._is_stale and self._backlog is None
 
     def get(self, path: str) -> Znode | None:
         with self._mutex:

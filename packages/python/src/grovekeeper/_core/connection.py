@@ -125,7 +125,8 @@ class Connection(Cluster):
                 await self._compare_endpoints(deadline)
             await self.refresh_info(deadline)
             # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
-            await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline, is_patient=True)
+            login = pb.WhoAmIRequest(call=pb.CallOptions(allow_read_only=self.settings.allow_read_only))
+            await self.call("WhoAmI", login, pb.WhoAmIResponse, deadline, is_patient=True)
             self._tasks[self.main] = asyncio.create_task(self.main.run(self._on_main_ready))
             self._tasks[self.owner] = asyncio.create_task(self.owner.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
@@ -215,9 +216,8 @@ class Connection(Cluster):
     async def catch_up(self, deadline: float = math.inf) -> None:
         while (read := self.start_catch_up(deadline)) is not None:
             await read.future()
-            if (delay := read.retry_delay()) is None:
+            if not await read.await_retry():
                 return
-            await asyncio.sleep(delay)
 
     async def send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
         while True:
@@ -227,9 +227,8 @@ class Connection(Cluster):
             except asyncio.CancelledError:
                 exchange.give_up()
                 raise
-            if (delay := exchange.retry_delay()) is None:
+            if not await exchange.await_retry():
                 return exchange.outcome()
-            await asyncio.sleep(delay)
             exchange = exchange.again()
 
     def unsettled_writes(self) -> list[Request]:

@@ -10,6 +10,7 @@ import random
 import weakref
 from collections import deque
 from collections.abc import Callable, Sequence
+from contextvars import ContextVar
 from functools import partial
 
 from .. import _errors as errors
@@ -21,6 +22,9 @@ from .runtime import now
 from .session_stream import SessionStream
 
 _RETRIED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_NOTREADONLY)
+
+on_refusal: ContextVar[Callable[[errors.GroveError | None], None]] = ContextVar("on_refusal", default=lambda _: None)
+"""Receives each refusal that the current task outwaits, and None once the repeated request is no longer refused."""
 
 
 class _Wakeups:
@@ -104,6 +108,19 @@ class Exchange(Request):
         backoff = min(1.0, 0.05 * 2 ** min(self.retries, 5)) * random.uniform(0.5, 1)
         delay = max(self.answer.retry_after_ms / 1000, backoff)
         return delay if now() + delay < self.session.queue.due(self.deadline) else None
+
+    async def await_retry(self) -> bool:
+        """Returns True after `retry_delay`, or False if the request is not repeated."""
+        if (delay := self.retry_delay()) is None:
+            if self.retries:
+                on_refusal.get()(None)
+            return False
+        try:
+            self.outcome()
+        except errors.GroveError as refusal:
+            on_refusal.get()(refusal)
+        await asyncio.sleep(delay)
+        return True
 
     def again(self) -> Exchange:
         """Returns a copy that can be submitted."""

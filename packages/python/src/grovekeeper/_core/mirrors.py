@@ -19,7 +19,8 @@ class Mirror(Resource):
 
     @property
     def live(self) -> bool:
-        return self._is_live and self.denial is None
+        session = self.connection.main.core
+        return self._is_live and self.denial is None and session.has_leader and session.watches.is_restored
 
     async def follow(self) -> None:
         raise NotImplementedError

@@ -17,7 +17,6 @@ from .session_stream import SessionStream
 
 RELEASED = "it was released"
 DELETED = "its lock node was deleted"
-_UNCONFIRMED = "the cluster did not confirm it in time, because it was unreachable or this process was paused"
 _MAX_REMOVAL_PAUSE = 10.0
 
 
@@ -92,7 +91,9 @@ class OwnedNode:
         if self._cluster.scope.inherited:
             return "it belongs to the parent process"
         if self.is_granted and now() >= self._session.monitor.valid_until:
-            self._set_end(_UNCONFIRMED)
+            error = self._session.last_error
+            cause = ", for example because this process was paused" if error is None else f" (last error: {error})"
+            self._set_end(f"the cluster did not confirm it in time{cause}")
         # This is read last, because it is set before the next session can raise `valid_until`.
         return self._end
 

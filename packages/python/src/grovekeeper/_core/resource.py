@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 from .._errors import ClosedError, GroveError, OperationTimeoutError, WaitTimeoutError
 from .connection import Connection
+from .exchange import on_refusal
 from .retries import RETRY_INTERVAL
 from .runtime import done_within, log, now
 
@@ -23,7 +24,7 @@ class Resource:
         self.error: GroveError | None = None
         self.stopped = False
         self.refusal: GroveError | None = None
-        """The error that `pause_after` has last logged. The resource clears it once it works again."""
+        """The error that the resource is waiting out. The resource clears it once it works again."""
         self._waiters: set[asyncio.Future[None]] = set()
         self._is_notify_due = False
         self._task: asyncio.Task[None] | None = None
@@ -40,7 +41,11 @@ class Resource:
         """Invalidates the resource. This precedes `clean_up`."""
 
     def start_timed_out(self) -> GroveError:
-        return OperationTimeoutError("no replica responded in time; check that the cluster is available", self.path)
+        cause = self.describe_refusal() or "no replica responded in time; check that the cluster is available"
+        return OperationTimeoutError(cause, self.path)
+
+    def describe_refusal(self) -> str | None:
+        return None if self.refusal is None else f"the cluster refuses it ({self.refusal})"
 
     def launch(self) -> None:
         self.connection.resources.add(self)
@@ -72,10 +77,13 @@ class Resource:
 
     async def pause_after(self, error: GroveError, activity: str, limit: float = math.inf) -> None:
         """Logs a new cause, and waits until the next attempt is due, or for `limit` seconds."""
-        if self.refusal is None or self.refusal.code != error.code:
+        self._note_refusal(error, activity)
+        await asyncio.sleep(min(RETRY_INTERVAL, limit))
+
+    def _note_refusal(self, error: GroveError | None, activity: str = "use") -> None:
+        if error is not None and (self.refusal is None or self.refusal.code != error.code):
             log.warning("cannot %s %r, and will retry: %s", activity, self.path, error)
         self.refusal = error
-        await asyncio.sleep(min(RETRY_INTERVAL, limit))
 
     def raise_error(self) -> None:
         """Raises a copy of `error`, if it is set, so that tracebacks do not accumulate. Safe in any thread."""
@@ -115,6 +123,7 @@ class Resource:
             self.raise_error()
 
     async def _run(self) -> None:
+        on_refusal.set(self._note_refusal)
         try:
             await self.run()
         except GroveError as error:

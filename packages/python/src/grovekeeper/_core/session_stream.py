@@ -39,6 +39,7 @@ class SessionStream:
         self._cluster = cluster
         self._renewable = renewable
         self.core = Session(requests or cluster.queue, timeout, cluster.settings.credentials, renewable, self.wake)
+        self.core.allows_read_only = renewable and cluster.settings.allow_read_only
         self.endpoint: str | None = None
         """The endpoint of the current connection."""
         self.on_tick: Callable[[], None] = lambda: None

@@ -17,10 +17,6 @@ class LeaderMirror(Mirror):
 
     leader: Holder | None = None
 
-    @property
-    def live(self) -> bool:
-        return super().live and self.connection.main.core.watches.is_restored
-
     async def follow(self) -> None:
         with Changes(self, self.path, (pb.EVENT_TYPE_NODE_CHILDREN_CHANGED,)) as arrivals:
             names = (await list_children(self.connection, self.path)).children

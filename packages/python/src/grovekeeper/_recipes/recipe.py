@@ -36,9 +36,7 @@ class Recipe(Resource):
         self._refusals = 0
 
     def start_timed_out(self) -> GroveError:
-        cause = self.obstacle if self.is_blocked else "no replica responded"
-        if self.refusal is not None:
-            cause = f"the cluster refuses it ({self.refusal})"
+        cause = self.describe_refusal() or (self.obstacle if self.is_blocked else "no replica responded")
         return WaitTimeoutError(f"{self.goal} within {self.wait_limit:g} s, because {cause}", self.path)
 
     def on_stop(self, reason: str) -> None:
@@ -124,9 +122,8 @@ class Recipe(Resource):
         await node.creation.future()
         with self.connection.mutex:
             node.creation.retries = self._refusals
-        if (delay := node.creation.retry_delay()) is not None:
+        if await node.creation.await_retry():
             self._refusals += 1
-            await asyncio.sleep(delay)
             return False
         try:
             node.creation.outcome()

@@ -24,7 +24,7 @@ _NOT_EXECUTED = (pb.ERROR_CODE_GAP, pb.ERROR_CODE_SESSIONMOVED, pb.ERROR_CODE_CO
 _NOT_SYNCED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_BADARGUMENTS)
 _OVERTAKEN = "the session expired before the read was answered, and a later write may have been applied"
 _READ_ONLY_AFTER = 2
-"""The number of failed connections after which a replica without a leader is accepted."""
+"""The number of failed connections after which `allows_read_only` accepts a replica without a leader."""
 
 
 class RetirementError(ConnectionLossError):
@@ -42,7 +42,7 @@ class Session(SessionState):
         renewable: bool,
         wake: Callable[[], None],
     ) -> None:
-        """A renewable session continues as a new one after it has expired, and can read without a leader."""
+        """A renewable session continues as a new one after it has expired."""
         super().__init__(queue, timeout, wake)
         self.id = 0
         self.secret = b""
@@ -55,6 +55,7 @@ class Session(SessionState):
         self.on_state: Callable[[float], None] = lambda _: None
         """Called with the current time whenever `state` may have changed."""
         self._has_expired = self._is_login_refused = False
+        self.allows_read_only = False
         self.owns_znodes = False
         """True for the session of the recipes."""
         self.is_holder: Callable[[], bool] = lambda: not renewable
@@ -121,7 +122,7 @@ class Session(SessionState):
             closing = pb.CloseSessionRequest(session_id=self.id, session_secret=self.secret)
             self._start_over()
         start = pb.SessionRequest(event_cursors=True)
-        read_only = self._renewable and self._failures >= _READ_ONLY_AFTER
+        read_only = self.allows_read_only and self._failures >= _READ_ONLY_AFTER
         if self.id:
             start.attach.CopyFrom(
                 pb.AttachSession(

@@ -61,7 +61,7 @@ class Client(Tree):
         - `CONNECTED`: connected, and the leader has confirmed the session recently.
         - `CONNECTING`: between two replicas. Locks are still valid.
         - `SUSPENDED`: the session has not been confirmed for two thirds of its timeout. All locks are lost.
-        - `CONNECTED_READ_ONLY`: connected to a replica without a leader. Reads may be stale, and writes wait.
+        - `CONNECTED_READ_ONLY` (requires `allow_read_only`): the replica has no leader. Reads may be stale.
         - `EXPIRED`: the session has ended. `CONNECTED` follows once the client has replaced it.
         - `AUTH_FAILED`: the cluster has ended the login or rejected the credentials. The client keeps trying.
         - `CLOSED`: the client was closed.
@@ -331,6 +331,7 @@ async def connect(
     timeout: float = 30,
     connect_timeout: float = 10,
     session_timeout: float = 10,
+    allow_read_only: bool = False,
 ) -> Client:
     """Connects to a cluster, and verifies the cluster ID and the credentials.
 
@@ -355,6 +356,8 @@ async def connect(
         connect_timeout: Seconds for which `connect` waits for a replica.
         session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
             The server clamps the value, by default to between 4 and 40.
+        allow_read_only: Allow reads from a replica that has no leader, which can be stale without a bound. By default,
+            reads wait for a leader, like writes.
 
     Raises:
         ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet, and in a
@@ -373,6 +376,7 @@ async def connect(
         tls=tls,
         timeout=timeout,
         session_timeout=session_timeout,
+        allow_read_only=allow_read_only,
     )
     connection = Connection(settings)
     client = Client(connection)
