@@ -75,9 +75,11 @@ def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client
 def test_a_restore_does_not_outlast_the_session_of_its_locks(client: Client) -> None:
     zxid = client.put("/guarded", "1").zxid
     client.put("/guarded", "2")
-    with mock.patch.object(held_locks.HeldLocks, "session_of", return_value=zxid):
-        with pytest.raises(grovekeeper.GroveError, match="lock expired"):
-            client.history.restore("/guarded", zxid, overwrite=True)
+    with (
+        mock.patch.object(held_locks.HeldLocks, "session_of", return_value=zxid),
+        pytest.raises(grovekeeper.GroveError, match="lock expired"),
+    ):
+        client.history.restore("/guarded", zxid, overwrite=True)
     assert client.get("/guarded").text == "2"
 
 
