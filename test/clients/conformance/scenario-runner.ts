@@ -13,8 +13,7 @@ interface Participant {
 }
 
 /** Declares one test per scenario and client. Each scenario runs at the same time for all clients to which it applies. */
-export function describeScenarios(table: Scenarios, startClusters: () => Promise<TestClusters>): void {
-  const programs = driverPrograms();
+export function describeScenarios(table: Scenarios, startClusters: () => Promise<TestClusters>, programs = driverPrograms()): void {
   const namesFor = (scenario: Scenarios[string]): string[] => programs.filter((each) => appliesTo(each, scenario)).map(({ name }) => name);
   let clusters: TestClusters;
   let participants: Participant[];

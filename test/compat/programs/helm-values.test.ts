@@ -18,6 +18,8 @@ const withCurrentCommands = (arg: string): string => (arg === 'snapshot' ? 'back
 /** Parts of the released chart that served only earlier releases: a label, and a NetworkPolicy peer for their recovery Job. */
 const REMOVED_LABEL = 'grove/peers-of';
 const REMOVED_PEER = JSON.stringify({ podSelector: { matchLabels: { 'app.kubernetes.io/name': 'grove-recover' } } });
+/** Such a lock node is now refused. */
+const REMOVED_ALERT = '/GroveLockIgnored';
 
 /** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
 function nameOf(item: unknown): string | undefined {
@@ -47,7 +49,7 @@ function comparable(value: unknown, version: string): unknown {
         }),
     );
   }
-  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER);
+  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER && nameOf(item) !== REMOVED_ALERT);
   const names = compared.map(nameOf);
   const items = compared.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;

@@ -34,7 +34,8 @@ export async function everyCall(grove: Grove, { endpoints, superuser }: Cluster)
 
     const other = await grove.connect({ endpoints: [endpoint] });
     await other.create('/terminated', '', { ephemeral: true });
-    await grove.terminateSession(endpoint, other.sessionId, { auth });
+    // The time limit follows the upgrade step for closing sessions.
+    await grove.terminateSession(endpoint, other.sessionId, { auth, timeoutMs: 30_000 });
     equal(await admin.exists('/terminated', { consistency: 'linearizable' }), null);
     await other.close();
   } finally {
