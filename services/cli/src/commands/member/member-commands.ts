@@ -41,7 +41,8 @@ After an upgrade, Grove keeps applying and storing entries as the previous versi
 together and you can still downgrade. New log and storage formats are enabled only by raising the feature level.
 
 This command raises the feature level to LEVEL, or by default to the highest level that any member
-supports. Every member must support that level. Requires the superuser (--auth digest:USER:PASSWORD).
+supports, or to 7 if the cluster is below it. Every member must support that level.
+Requires the superuser (--auth digest:USER:PASSWORD).
 
 WARNING: This cannot be undone. Older versions of Grove can no longer replicate from the cluster, and they refuse
 to start with its data.

@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL_NEWEST } from '@grove/backup';
+import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/backup';
 import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
 import type { Context } from '../../client/context';
@@ -100,6 +100,8 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
  * member reports its level, -1 leaves the choice to the receiving replica.
  */
 async function highestLevel(context: Context, current: number): Promise<number> {
+  // An upgrade waits for this level, while its first replica may already support a higher one.
+  if (current < FEATURE_LEVEL_MIN) return FEATURE_LEVEL_MIN;
   const probed = await probeAllReplicas(context);
   const highest = Math.max(0, ...probed.map(({ examination }) => examination?.featureLevelSupported ?? 0));
   const silent = probed.find(({ replica, status }) => replica !== null && status === null);
