@@ -95,12 +95,13 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
   expect(fixture.server.membership.version).toBe(7);
 });
 
-test('member raise requests the given feature level, or the highest level by default', async () => {
+test('member raise requests the given feature level, or by default the minimum level and then the highest', async () => {
   expect((await grove('raise', '3')).err).toContain('feature level 3\n');
   // No member reports the level that it supports.
   fixture.server.membership = { ...fixture.server.membership, members: [] };
   await grove('raise');
-  expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);
+  await grove('raise');
+  expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, 7, -1]);
 });
 
 test('retries after a concurrent change or an outdated version, and reports other errors', async () => {
