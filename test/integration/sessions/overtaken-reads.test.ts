@@ -120,18 +120,6 @@ test('P2: each read of a long pipeline returns the value between its neighbourin
   expect(values.map(([{ text }]) => Number(text))).toEqual(steps);
 });
 
-test('a resent read fails if the history has been purged', async () => {
-  await admin.create('/purged', 'old');
-  const read = overtake(
-    () => client.getData('/purged').catch((error: unknown) => error),
-    async () => {
-      await admin.setData('/purged', 'new');
-      await admin.history.purge();
-    },
-  );
-  expect(await read).toBeInstanceOf(ReadOvertakenError);
-});
-
 test('independent tasks that read a hot counter and write elsewhere see no error across failovers', async () => {
   await admin.create('/counter', '0');
   await client.sync();
@@ -160,4 +148,17 @@ test('independent tasks that read a hot counter and write elsewhere see no error
     stop.abort();
     await tasks;
   }
+});
+
+// This test comes last, because each replica has no history for a moment after a purge.
+test('a resent read fails if the history has been purged', async () => {
+  await admin.create('/purged', 'old');
+  const read = overtake(
+    () => client.getData('/purged').catch((error: unknown) => error),
+    async () => {
+      await admin.setData('/purged', 'new');
+      await admin.history.purge();
+    },
+  );
+  expect(await read).toBeInstanceOf(ReadOvertakenError);
 });
