@@ -135,7 +135,11 @@ exports.areas = [
     paths: /packages\/go\//,
     tests: [...failover, 'clients/go-module', 'compat/programs/other-languages', 'compat/programs/behaviour-go'],
   },
-  { name: 'the Java client', paths: /packages\/java\/client\//, tests: [...failover, 'clients/java-package', 'clients/java-hosts', 'clients/java-late-writes'] },
+  {
+    name: 'the Java client',
+    paths: /packages\/java\/client\//,
+    tests: [...failover, 'clients/java-package', 'clients/java-hosts', 'clients/java-late-writes'],
+  },
   { name: 'the JUnit extension', paths: /packages\/java\//, tests: ['clients/java-package'] },
   { name: 'the disturbances suite', paths: /test\/bench\/(disturbances\/|hub|targets\/)/, tests: ['bench/', disturbances] },
   { name: 'workflows', paths: /[.]github\/|[.]ci\//, tests: ['repository/'] },

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { ErrorCode, changePolicy } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { withoutChroot } from '../../client/chroot';
-import { closeSessions, leaderEndpoint } from '../../client/close-sessions';
+import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
 import { unlessInterrupted, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { policyUserOf, sessionsOfUser } from '../../diagnostics/sessions-of-user';

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { isLockName } from '@grove/lock-rules';
-import { closeSessions, leaderEndpoint } from '../../client/close-sessions';
+import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
 import type { Context } from '../../client/context';
 import { CliError, hasCode } from '../../errors/cli-error';
 

@@ -21,7 +21,7 @@ public final class Lock implements AutoCloseable {
     private static final Duration CHECK_LIMIT = Duration.ofMillis(500);
     private static final String RELEASED = "the lock was released";
     private static final String NOT_RENEWED =
-            "the znode was not renewed in time; the cluster was unreachable or the process was paused";
+            "the znode was not renewed in time, because of an outage, a pause or a closed session";
 
     final Claim claim;
     /** A lost lock's node is deleted only after this work has ended. */

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, terminateSession } from '@grove/client';
 import { inParallel } from '@grove/subtree';
-import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { probeAllReplicas } from './probe-replicas';
 import { CliError, hasCode } from '../errors/cli-error';
-import { unlessInterrupted } from './context';
-import type { Context } from './context';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
 
 const CLOSE_TIMEOUT_MS = 5_000;
 const CONCURRENT_CLOSES = 16;
