@@ -230,6 +230,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await page.getByRole('heading', { name: 'Held by b, no waiters' }).waitFor();
       await dialog().waitFor({ state: 'detached' });
       await until('the first holder to detect the loss', 10_000, () => first.signal.aborted);
+      await first.release();
       await (await next).release();
     },
     minutes,

@@ -148,6 +148,9 @@ class Asyncio:
             except asyncio.CancelledError:
                 if not lock.held:
                     emit({"handle": handle, "event": "lost"})
+                    # Stay in the block, like the other drivers and like a task that cleans up after its cancellation.
+                    while not release.done() and not lock._scope.closed:
+                        await asyncio.sleep(0.02)
                 raise
 
     async def lead(self, handle: int, client: Any, path: str, data: bytes, candidacy: Candidacy) -> None:
