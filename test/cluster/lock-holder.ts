@@ -42,6 +42,11 @@ export class LockHolder {
     return this.hold.isHeld ? null : String(this.hold.signal.reason);
   }
 
+  /** Releases the lock, whether or not it is lost. Until then, the client of a lost lock refuses to write. */
+  release(): Promise<void> {
+    return this.hold.release();
+  }
+
   close(): Promise<void> {
     return this.recipes.close();
   }

@@ -116,6 +116,8 @@ test.concurrent('P14: sessions survive if all replicas freeze for longer than th
     await pause(1_000);
     for (const proxy of proxies) proxy.refuse(false);
     await until('no session is suspended', WAIT_MS, () => holders.every(({ client }) => client.state !== 'SUSPENDED'));
+    // The holders could not renew their locks during the freeze, so they have given them up.
+    await Promise.all(holders.map((holder) => holder.release()));
     // An expiry that was proposed on waking up would commit before these writes.
     for (const { client } of holders) await client.create('/alive-', '', { ephemeral: true, sequential: true });
     expect(holders.map(({ client }) => client.state)).toEqual(['CONNECTED', 'CONNECTED', 'CONNECTED']);
