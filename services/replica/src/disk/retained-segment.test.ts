@@ -218,9 +218,9 @@ test.each(['with', 'without'])(
   async (links) => {
     if (links === 'without') refuseLinks();
     const fixture = await new Fixture().open();
-    const filesWith = (blocks: readonly Block[]): string[] =>
-      fs.readdirSync(fixture.dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
-        const path = join(fixture.dataDir, name);
+    const filesWith = (blocks: readonly Block[], directory = fixture.dataDir): string[] =>
+      fs.readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => {
+        const path = join(directory, name);
         const content = fs.statSync(path).isFile() ? fs.readFileSync(path) : Buffer.alloc(0);
         return blocks.some(({ bytes }) => content.includes(Buffer.from(bytes.subarray(-100))));
       });
@@ -235,7 +235,8 @@ test.each(['with', 'without'])(
       const later = await fixture.append(1, 200);
       await run((done) => log.compactTo(end, done));
       await fixture.retained.idle();
-      expect(filesWith(secret)).not.toEqual([]);
+      // The compacted segment is being deleted in the background, so only the retained copy is certain to exist.
+      expect(filesWith(secret, fixture.directory)).not.toEqual([]);
       const [isErased, meanwhile] = await Promise.all([promisify(log.erase.bind(log))(), fixture.append(5, 200)]);
       later.push(...meanwhile, ...(await fixture.append(1, 200)));
       await fixture.retained.disable();
