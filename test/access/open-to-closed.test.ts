@@ -134,9 +134,9 @@ test('the audit log records denials and each acknowledged write once, even after
   expect(secrets.filter((secret) => (auditText() + cluster.readLog(1)).includes(secret))).toEqual([]);
 });
 
-test('changing a password invalidates the old one immediately, and removing a user disconnects its sessions', async () => {
+test('a planned rotation invalidates the old password immediately, and removing a user disconnects its sessions', async () => {
   const client = await connect({ endpoints: cluster.endpoints(), auth: [app] });
-  await admin('access', 'user', 'password', 'app');
+  await admin('access', 'user', 'password', 'app', '--keep-sessions');
   await expect(call('GetData', { path: '/billing' }, app)).rejects.toThrow('AUTHFAILED');
   await client.getData('/billing');
   await admin('access', 'user', 'remove', 'app');

@@ -27,8 +27,8 @@ beforeAll(async () => {
   admin = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
   await createPolicy(admin, {
     anonymous: false,
-    users: await Promise.all(['ann', 'bob', 'eve', 'root'].map((name) => newUser(name, 'secret'))),
-    roles: [{ name: 'admin', members: ['user:root'] }],
+    users: await Promise.all(['ann', 'bob', 'eve', 'root', 'boss'].map((name) => newUser(name, 'secret'))),
+    roles: [{ name: 'admin', members: ['user:root', 'user:boss'] }],
     rules: [{ path: '/', who: 'auth:', allow: ['read', 'write', 'create', 'delete'] }],
   });
 });
@@ -50,19 +50,26 @@ test("an administrator sees each session's identities, without hashes", async ()
   expect(out).not.toContain('digest');
 });
 
-test("after a new password, closing a user's sessions ends every use of the old one, and no other user's", async () => {
+test("a new password ends every use of the old one, and no other user's", async () => {
   const [bob, ann] = [await logIn('bob'), await logIn('ann')];
   await bob.create('/of-bob', '', { ephemeral: true });
   const stream = watchStream('/', { endpoints: cluster.endpoints(), auth: authOf('bob'), recursive: true, types: ['dataChanged'] });
   await stream.live();
-  expect(await operate('access', 'user', 'password', 'bob')).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('grove session close --user bob') as unknown,
-  });
-  expect(await operate('session', 'close', '--user', 'bob')).toMatchObject({ code: 0, out: 'closed 1 session of bob\n' });
+  expect(await operate('access', 'user', 'password', 'bob')).toMatchObject({ code: 0 });
   await expect(stream.next()).rejects.toMatchObject({ name: 'AUTHFAILED' });
   await until("bob's session has ended", 10_000, () => ['EXPIRED', 'AUTH_FAILED'].includes(bob.state));
+  // The session expires by the ordinary rule, so that a lock's holder stops first.
+  expect(await ann.exists('/of-bob', { consistency: 'linearizable' })).not.toBeNull();
+  expect(await operate('session', 'close', '--user', 'bob')).toMatchObject({ code: 0, out: 'closed 1 session of bob\n' });
   expect(await ann.exists('/of-bob', { consistency: 'linearizable' })).toBeNull();
+});
+
+test('an administrator who changes their own password receives the new one', async () => {
+  const as = (password: string, ...args: string[]): Promise<CommandResult> =>
+    grove(cluster.endpoints(), '--auth', `password:boss:${password}`, ...args);
+  const { code, out } = await as('secret', 'access', 'user', 'password', 'boss');
+  expect(code).toBe(0);
+  expect(await as(out.trim(), 'access', 'show')).toMatchObject({ code: 0 });
 });
 
 test('a waiting command reports each refusal and recovery, and logs in with exactly what its auth file has', async () => {

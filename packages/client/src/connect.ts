@@ -90,6 +90,7 @@ function startSession(core: SessionCore, connectTimeoutMs: number, target: Targe
       stopWatching();
       clearTimeout(timer);
       if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
+      else if (state === 'AUTH_FAILED') reject(new GroveError(ErrorCode.AUTHFAILED, '', core.ending?.message ?? ''));
       else
         reject(
           core.mismatch ??

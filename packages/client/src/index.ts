@@ -54,6 +54,6 @@ export type { Acl, Child, Identity, MultiPart, MultiPartResult, MultiReadPartRes
 export type { ClusterMember, DryRun, MemberAddress, MemberState, Membership, MembershipChange } from '@grove/wire';
 export type { Examination, Finding, IdentityUsage, SessionDetails, Traffic, TrafficShare, Severity } from '@grove/wire';
 export type { ReadPart, ReplicaStatus, SavedSnapshotHeader, ServerInfo, Stat, WatchEvent, WatchEventType, WatcherType } from '@grove/wire';
-export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RightName } from '@grove/wire';
+export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RevokedCertificate, RightName } from '@grove/wire';
 export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryPoint, HistoryRange } from '@grove/wire';
 export type { PastZnode, RestoreAction, RestoreStep } from '@grove/wire';

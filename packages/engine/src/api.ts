@@ -19,7 +19,7 @@ import type { DataDirProgress, PeerEvents, QueryView, Refusal } from './ports';
 
 /** The client at the other end of a connection, as authenticated by the transport. */
 export interface Caller {
-  /** Identities as `scheme:id`: always `ip:…`, plus `x509:…` and `spiffe:…` for a verified client certificate. */
+  /** Identities as `scheme:id`: always `ip:…`, plus `x509:…`, `spiffe:…` and `key:…` for a verified client certificate. */
   readonly identities: readonly string[];
   /** The client's host:port, for display. */
   readonly address?: string;
@@ -31,8 +31,7 @@ export interface Caller {
   readonly authorization?: Credential;
   /**
    * The identities returned by `EngineApi.authenticate`, for calls that the replica makes on a client's behalf. If set, the credentials are
-   * not checked again, so a password change does not affect the call. The call still fails if the token has expired or the user was
-   * removed.
+   * not checked again. The call still fails if one of them has expired or was revoked.
    */
   readonly authenticated?: readonly string[];
   /** The unvalidated value of the call's `grove-cluster-id` header. The front end checks it before the call reaches the engine. */

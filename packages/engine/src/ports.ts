@@ -351,6 +351,8 @@ export interface QueryView {
   readonly policy: Uint8Array | null;
   /** True if the cluster began with a recovery. */
   readonly isRecovered?: boolean;
+  /** True for a session's read that was sent at the moment that it reads, so that later ACLs do not apply. */
+  readonly isOvertakenRead?: boolean;
 }
 
 /** A watch's position: it has seen every change up to this one. */

@@ -37,8 +37,8 @@ const (
 // catches up with the leader, so it covers all writes that were acknowledged before it, unless it sets
 // `allow_read_only`.
 //
-// To see a znode, a caller needs READ under the current access policy and under the znode's ACL at that time. Responses
-// never contain credential hashes: a digest identity is returned as `user:x`.
+// To see a znode, a caller needs READ under the current access policy, the znode's ACL at that time and its latest ACL.
+// Responses never contain credential hashes: a digest identity is returned as `user:x`.
 //
 // Errors are reported as in CoordinationService:
 // - COMPACTED: this replica does not retain the moment. Each replica has its own history, so another may retain it.
@@ -178,8 +178,8 @@ func (c *historyServiceClient) PurgeHistory(ctx context.Context, in *PurgeHistor
 // catches up with the leader, so it covers all writes that were acknowledged before it, unless it sets
 // `allow_read_only`.
 //
-// To see a znode, a caller needs READ under the current access policy and under the znode's ACL at that time. Responses
-// never contain credential hashes: a digest identity is returned as `user:x`.
+// To see a znode, a caller needs READ under the current access policy, the znode's ACL at that time and its latest ACL.
+// Responses never contain credential hashes: a digest identity is returned as `user:x`.
 //
 // Errors are reported as in CoordinationService:
 // - COMPACTED: this replica does not retain the moment. Each replica has its own history, so another may retain it.

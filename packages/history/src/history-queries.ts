@@ -13,6 +13,8 @@ export interface QueryContext {
   readonly isRecovered?: boolean;
   /** The current phase of the import from ZooKeeper. Default: `none`. */
   readonly importPhase?: ImportPhase;
+  /** True to apply only the ACLs of the moment, for a session's read that was sent at that moment. Default: false. */
+  readonly isOvertakenRead?: boolean;
   /** A query that would hold more memory than this fails with LISTTOOLONG. */
   readonly memoryMaxBytes: number;
 }

@@ -66,6 +66,8 @@ export const Feature = {
   sessionMarkers: 8,
   /** A multi may carry a limit on the stored responses, which its replica has derived from its memory limit. */
   responseLimit: 8,
+  /** The access policy may list revoked certificates. */
+  revokedCertificates: 8,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -24,7 +24,7 @@ export { REQUEST_IDS_MAX, REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX, REQUEST_ID_KEP
 export { LOGIN_LENGTH_MAX, decodeLogin, encodeLogin, isLogin, withoutReplacedToken } from './state/login';
 export { redactSessionNames } from './past/redaction';
 export type { Login } from './state/login';
-export { CLOSING_MARKER, ZOOKEEPER_MARKER, isMarker } from './state/session-markers';
+export { CLOSING_MARKER, KEY_MARKER_PREFIX, ZOOKEEPER_MARKER, isMarker } from './state/session-markers';
 export { openerMarkers, parseOpenerMarker } from './state/session-opener';
 export { importedSecretHash } from './state/imported-secret';
 export { storedAcl, whyNotImportable } from './imports/importable';

@@ -54,17 +54,12 @@ export interface Principal {
   readonly address: string;
   readonly isSuperuser: boolean;
   /**
-   * False if the caller's user has been removed, or if the caller is anonymous and the policy rejects anonymous callers. Such a caller has
+   * False if the caller's credential is revoked, or if the caller is anonymous and the policy rejects anonymous callers. Such a caller has
    * no permissions.
    */
   readonly isAdmitted: boolean;
-  /** True if the caller logged in as a user that has since been removed. */
-  readonly isRevoked: boolean;
-  /**
-   * True if the session was opened with a unary call by a user who has since been removed. This flag is checked before an entry is appended
-   * to the log, never when the entry is applied.
-   */
-  readonly isOpenerRemoved: boolean;
+  /** The kind of credential that the access policy has revoked, of the caller or of its session's opener. Null if there is none. */
+  readonly revoked: 'login' | 'certificate' | null;
   /** Token expiry in milliseconds since the Unix epoch, or Infinity if there is no token. */
   readonly expiresAtMs: number;
 }
@@ -73,6 +68,8 @@ export interface Principal {
 export const Visibility = { none: 0, name: 1, someChildren: 2, full: 3 } as const;
 
 export interface PolicyView {
+  /** The key markers of the revoked certificates. */
+  readonly revokedKeys: ReadonlySet<string>;
   /** zxid of the last policy change. */
   readonly zxid: number;
   readonly users: ReadonlyMap<string, AccessUser>;

@@ -191,3 +191,17 @@ test('restore fails for a path that exists neither at the moment nor now', async
     err: expect.stringMatching(/NONODE: \/mistyped: .*does not exist now/) as string,
   });
 });
+
+test('restore --to does not copy a znode with the ACL that it had before it was tightened', async () => {
+  const { zxid } = await client.create('/tightened/key', 'secret', { parents: true });
+  await client.setAcl('/tightened/key', ownAcl);
+  const restore = ['restore', '/tightened', '--at', zxid, '--to', '/tightened-old', '--yes', ...BOB];
+  const refusal = { code: 1, err: expect.stringContaining('the ACL of /tightened/key has changed') as string };
+  expect(await grove(restore)).toMatchObject(refusal);
+  await client.delete('/tightened/key');
+  expect(await grove(restore)).toMatchObject(refusal);
+  expect(await client.exists('/tightened-old')).toBeNull();
+  expect(await grove([...restore, '--acl', 'auth::cdrwa'])).toMatchObject({ code: 0 });
+  expect(await grove(['get', '/tightened-old/key', ...BOB])).toMatchObject({ code: 0, out: 'secret' });
+  expect(await grove(['get', '/tightened-old/key'])).toMatchObject({ code: 1 });
+});

@@ -110,14 +110,15 @@ describe('queries', () => {
 });
 
 describe('permissions', () => {
-  test('the ACL of the time applies, and a denial is audited', async () => {
+  test('the ACL of the time and the present ACL apply, and a denial is audited', async () => {
     const { history } = await client({ endpoints: [cluster.endpoint(1)] });
     const closed = await admin.create('/acl', 'secret', { acl: aclOf(digestIdentity('owner', 'pw')) });
     await admin.setData('/acl', 'public');
     const open = await admin.setAcl('/acl', aclOf({ scheme: 'world', id: 'anyone' }));
-    await admin.setAcl('/acl', aclOf(digestIdentity('owner', 'pw')));
     await expect(history.getData('/acl', closed.zxid)).rejects.toMatchObject({ name: 'NOAUTH' });
     expect(text((await history.getData('/acl', open.zxid)).data)).toBe('public');
+    await admin.setAcl('/acl', aclOf(digestIdentity('owner', 'pw')));
+    await expect(history.getData('/acl', open.zxid)).rejects.toMatchObject({ name: 'NOAUTH' });
     expect((await all(history.changes('/acl'))).map(summaryOf).join()).not.toContain('secret');
     const owner = await client({ auth: [{ scheme: 'digest', credential: 'owner:pw' }] });
     expect(text((await owner.history.getData('/acl', closed.zxid)).data)).toBe('secret');

@@ -47,7 +47,8 @@ export class HistoryChecks {
       if (random.chance(0.05)) await this.run.advance(random.exponential(20));
       return operation();
     });
-    const queries = historyQueries({ changes: await openChangeSource(port), blocks: replica.segments });
+    const changes = await openChangeSource(port);
+    const queries = historyQueries({ changes, blocks: replica.segments });
     const context = { nowZxid, identities: SUPERUSER, policy: null, memoryMaxBytes: 1 << 28, isRecovered: timeline.firstZxid > 0 };
     if (timeline.abandoned.length > 0) await this.checkAbandoned(replica, queries, context);
 
@@ -68,7 +69,7 @@ export class HistoryChecks {
       random.chance(0.7) && required() <= nowZxid ? required() : timeline.firstZxid + random.below(nowZxid - timeline.firstZxid + 1),
     );
     const range = { first: { zxid: oldest, timeMs: 0 }, last: { zxid: nowZxid, timeMs: 0 } };
-    await expectAnswer(oldest, compareQueries(queries, timeline.reference, range, nowZxid, random));
+    await expectAnswer(oldest, compareQueries(queries, timeline.reference, range, nowZxid, random, changes.ranges));
 
     const timesMs = timeline.reference.blockEnds.flatMap(({ zxid, timeMs }) =>
       zxid >= timeline.firstZxid && timeMs > 0 ? [timeMs, timeMs + 1] : [],

@@ -11,6 +11,10 @@ import { SuperuserGuesses } from './superuser-guesses';
 
 export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
 const EXPIRED = 'the token has expired; authenticate with a new token';
+const REVOKED = {
+  login: 'the user was removed, its password was changed, or its sessions were closed',
+  certificate: 'the client certificate was revoked; use a certificate with a new key',
+};
 const WRONG_PASSWORD = 'invalid user name or password';
 /** The error that is returned instead of AUTHFAILED if this replica's state may be stale. Clients would not retry after AUTHFAILED. */
 const BEHIND: CallerResult = {
@@ -67,6 +71,13 @@ export class Authenticator {
   }
 
   private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done, isWaiting: IsWaiting): void {
+    const connection = this.ofConnection(caller);
+    const { policy } = this.context.tree.callers;
+    if (policy !== null && connection.some((identity) => policy.revokedKeys.has(identity))) {
+      this.record('login', { sessionId: 0, identities: connection }, ErrorCode.AUTHFAILED);
+      done(authFailure(REVOKED.certificate));
+      return;
+    }
     const header = caller?.authorization;
     const all = header !== undefined && this.isConfiguredScheme(header) ? [header, ...(credentials ?? [])] : credentials;
     const authenticateFrom = (at: number, identities: readonly string[]): void => {
@@ -81,7 +92,7 @@ export class Authenticator {
       };
       this.ofCredential(credential, caller, DEFAULT_OPTIONS, next, isWaiting);
     };
-    authenticateFrom(0, this.ofConnection(caller));
+    authenticateFrom(0, connection);
   }
 
   /** Authenticates one credential. Fails with AUTHFAILED if it is invalid, or CONNECTIONLOSS if it cannot be verified now. */
@@ -113,15 +124,15 @@ export class Authenticator {
     this.guesses.admit(caller?.identities[0] ?? '', isWrong ? identity : null, (isAdmitted) => done(isAdmitted ? result : GUESSING));
   }
 
-  /** Returns the reason why one of the principal's logins has expired or was revoked, or null if all are valid. */
-  expiryReasonOf({ isRevoked, isOpenerRemoved, expiresAtMs }: Principal): string | null {
-    if (isRevoked || isOpenerRemoved) return 'the user was removed, or its sessions were closed';
+  /** Returns the reason why one of the principal's credentials has expired or was revoked, or null if all are valid. */
+  expiryReasonOf({ revoked, expiresAtMs }: Principal): string | null {
+    if (revoked !== null) return REVOKED[revoked];
     return expiresAtMs !== Infinity && expiresAtMs <= this.context.clock.wallMs() ? EXPIRED : null;
   }
 
   /**
    * Returns the reason why the session must not be renewed, or null if it may be. `identities` are those of the connection that is
-   * attaching to the session.
+   * attaching to the session or renewing it.
    */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
     const principal = this.context.tree.callers.principalOf({ sessionId, identities });

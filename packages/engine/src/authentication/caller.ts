@@ -1,3 +1,4 @@
+import { KEY_MARKER_PREFIX } from '@grove/tree';
 import { ErrorCode, decodeUtf8 } from '@grove/wire';
 import { sha1 } from '@noble/hashes/legacy';
 import type { Caller, Credential } from '../api';
@@ -12,6 +13,7 @@ const CREDENTIAL_BYTES_MAX = 1024;
 /** Size of a digest identity without the user name: `digest:`, a colon and the hash. */
 const DIGEST_BYTES = 7 + 1 + 28;
 
+const CONNECTION_SCHEMES = ['ip:', 'x509:', KEY_MARKER_PREFIX];
 const NO_IDENTITIES: readonly string[] = [];
 const COLON = 0x3a;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
@@ -59,7 +61,7 @@ export class CallerIdentities {
 
   private authenticatedOf(caller: Caller): readonly string[] {
     // Accept only the schemes that the transport authenticates. Any other identity would be trusted without a credential.
-    const authenticated = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
+    const authenticated = caller.identities.filter((identity) => CONNECTION_SCHEMES.some((scheme) => identity.startsWith(scheme)));
     return this.superX509 !== null && authenticated.includes(this.superX509) ? [...authenticated, SUPER_IDENTITY] : authenticated;
   }
 

@@ -162,7 +162,7 @@ export class OvertakenReads implements WaitingReader {
       context.readBudget.wait(this);
     };
     const identity = identityName(withSessionIdentities(context.tree, connection.reader));
-    this.query = { finish, cancel: port.read(request, rights.view, identity, finish) };
+    this.query = { finish, cancel: port.read(request, { ...rights.view, isOvertakenRead: true }, identity, finish) };
     return true;
   }
 

@@ -1,9 +1,11 @@
 import {
+  END_OF_ZXID,
   ErrorCode,
   POLICY_ACL,
   POLICY_PATH,
   decodeUtf8,
   decodeWatchResponse,
+  encodeCursor,
   encodePolicy,
   encodeUtf8,
   errorName,
@@ -219,3 +221,62 @@ test.each([1, 2, 3])(
     cluster.assertHealthy();
   },
 );
+
+test('a stream that starts at an earlier cursor gets no value of a znode whose ACL was tightened since', () => {
+  const { cluster, root } = closed([ALL]);
+  const { zxid } = root.do(create('/app/open', 'public'));
+  root.do(create('/app/key', 'secret'));
+  root.do({ type: 'setAcl', path: '/app/key', acl: [{ rights: 31, identity: { scheme: 'x509', id: 'CN=root' } }], aversion: null });
+  const responses: string[] = [];
+  const startCursor = encodeCursor(zxid - 1, END_OF_ZXID);
+  cluster
+    .replica(1)
+    .engine?.openWatch(
+      { path: '/app', recursive: true, startCursor, types: [], minZxid: 0, withData: true, credentials: [tokenUntil(1e9)] },
+      { send: (bytes) => responses.push(Buffer.from(bytes).toString('latin1')), backlogBytes: () => 0, end: () => undefined },
+    );
+  cluster.clock.run(500);
+  expect(['public', '/app/key', 'secret'].map((text) => responses.join().includes(text))).toEqual([true, true, false]);
+});
+
+test('a session that a unary call opened with a token is listed under its subject, and can be renewed', () => {
+  const { cluster } = closed([ALL]);
+  const { engine } = cluster.replica(1);
+  const codes: number[] = [];
+  let sessionId = 0;
+  engine?.openSession(
+    10_000,
+    (result) => {
+      if (!result.ok) throw new Error(result.message);
+      ({ sessionId } = result.value);
+      engine.keepAlive(result.value, (renewal) => codes.push(renewal.ok ? 0 : renewal.code));
+    },
+    { identities: [], authorization: tokenUntil(1e9) },
+  );
+  cluster.clock.until(() => codes.length === 1);
+  expect(codes).toEqual([0]);
+  expect(engine?.diagnosis.sessions({ sessionId, afterSessionId: 0, limit: 0, owningBelow: '' }).sessions[0]?.identities).toEqual([
+    identity,
+  ]);
+});
+
+test("P12 a revoked certificate, even a superuser's, loses its streams at once and its sessions after their timeout", () => {
+  const { cluster, root } = closed([]);
+  const [key, newKey] = ['a'.repeat(64), 'b'.repeat(64)];
+  const callerOf = (hash: string) => ({ identities: ['x509:CN=root', `key:${hash}`] });
+  const holder = new TestClient(cluster, callerOf(key)).open(2, 4_000);
+  holder.do(create('/app/lock', '', 'ephemeral'));
+  const roles = [{ name: 'admin', members: ['x509:CN=root'] }];
+  root.do(set(POLICY_PATH, encodePolicy({ anonymous: true, users: [], roles, rules: [], revoked: [{ key, subject: 'CN=root' }] })));
+  cluster.clock.until(() => holder.ended !== null, 1_100);
+  expect(holder.ended).toMatchObject({ code: ErrorCode.AUTHFAILED, message: expect.stringContaining('revoked') as string });
+  const getLock = { ...get, path: '/app/lock' };
+  expect(root.do(getLock).code).toBe(0);
+  holder.caller = callerOf(newKey);
+  expect(() => holder.attach(3).do(get)).toThrow('revoked');
+  expect(() => new TestClient(cluster, callerOf(key)).open(1).do(get)).toThrow('revoked');
+  expect(new TestClient(cluster, callerOf(newKey)).open(1).do(get).code).toBe(0);
+  cluster.clock.run(6_000);
+  expect(root.do(getLock).code).toBe(ErrorCode.NONODE);
+  cluster.assertHealthy();
+});

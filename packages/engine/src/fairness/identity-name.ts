@@ -18,8 +18,7 @@ export function identityName(identities: readonly string[]): string {
     name = identity;
   }
   if (rank < USER_RANK) return name;
-  const opener = parseOpenerMarker(name);
-  return opener === null ? (decodeLogin(name).identities[0] ?? '') : `user:${opener.name}`;
+  return parseOpenerMarker(name)?.identity ?? decodeLogin(name).identities[0] ?? '';
 }
 
 /** Returns a caller's own identities, followed by those of its session. The session's secret must have been verified. */

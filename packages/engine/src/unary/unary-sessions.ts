@@ -54,14 +54,14 @@ export class UnarySessions {
       const refusal = isKnown ? authenticator.renewalRefusalOf(session.sessionId) : SESSION_NOT_FOUND;
       if (refusal !== null) return fail(ErrorCode.SESSIONEXPIRED, refusal);
       if (isClosing(this.context.tree, session.sessionId)) return fail(ErrorCode.SESSIONEXPIRED, SESSION_CLOSING);
-      const openers = this.context.tree.session(session.sessionId)?.identities.flatMap((each) => parseOpenerMarker(each) ?? []) ?? [];
+      const openers = this.context.tree.session(session.sessionId)?.identities.flatMap((each) => parseOpenerMarker(each)?.user ?? []) ?? [];
       const isNeeded = ({ scheme, credential }: Credential): boolean =>
         scheme !== 'password' || !openers.some(({ name }) => decodeUtf8(credential)?.startsWith(`${name}:`) === true);
       const { authorization, ...connection } = caller ?? { identities: [] };
       const sender = authorization === undefined || isNeeded(authorization) ? caller : connection;
       authenticator.ofCall(sender, credentials.filter(isNeeded), (result) => {
         if (!result.ok) fail(result.code, result.message);
-        else done({ ok: true, value: [...result.identities, ...openers.map(({ name, userId }) => passwordLogin(name, userId))] });
+        else done({ ok: true, value: [...result.identities, ...openers.map(({ name, id }) => passwordLogin(name, id))] });
       });
     };
     unary.verifySecret(session, onVerified, fail);
@@ -139,7 +139,7 @@ export class UnarySessions {
         expired();
         return;
       }
-      const refusal = this.context.authenticator.renewalRefusalOf(credentials.sessionId);
+      const refusal = this.context.authenticator.renewalRefusalOf(credentials.sessionId, this.context.callers.ofConnection(caller));
       if (refusal !== null) {
         failed(ErrorCode.AUTHFAILED, refusal);
         return;

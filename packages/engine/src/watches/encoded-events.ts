@@ -2,7 +2,7 @@ import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tre
 import { ByteWriter, encodeCursor, pooledCopy, writeWatchEvent } from '@grove/wire';
 import type { EncodedEventDetails, SessionResponseBuilder } from '@grove/wire';
 import { detailsBytes } from './event-details';
-import { visibleDetails } from './event-visibility';
+import { laterAclsOf, valueVisibility, visibleDetails } from './event-visibility';
 
 /** Larger values go straight into each recipient's frame, because a shared copy would block the event loop for longer than it saves. */
 const SHARED_VALUE_BYTES_MAX = 256 * 1024;
@@ -58,6 +58,7 @@ export class SharedEvent {
  */
 export class SharedEvents {
   private readonly variants = new Map<number, SharedEvent>();
+  private laterAcls: readonly number[] | null | undefined;
 
   constructor(
     private readonly tree: Tree,
@@ -68,7 +69,8 @@ export class SharedEvents {
   /** Returns the event for a reader that `mayReceive` it. Within one change, `type` determines `path`. */
   eventFor(reader: ReadCaller, type: EventTypeNumber, path: string, requestedValues: number): SharedEvent {
     const { tree, change } = this;
-    const visibility = requestedValues === 0 ? 0 : tree.callers.visibilityOf(change.path, reader);
+    const visibility =
+      requestedValues === 0 ? 0 : valueVisibility(tree, reader, change, (this.laterAcls ??= laterAclsOf(tree, this.position, change)));
     const key = (visibility << 16) | (requestedValues << 8) | type;
     let event = this.variants.get(key);
     if (event === undefined) {

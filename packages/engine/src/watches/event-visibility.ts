@@ -4,10 +4,15 @@ import { ByteReader, ByteWriter } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
 
-/** Event visibility. A change is filtered by the ACL at the time of the change and by the current access policy. */
+/**
+ * Event visibility. A change is filtered by the ACL at the time of the change and by the current access policy. Its values
+ * also require the later ACLs, because anybody can ask for past events.
+ */
 
 /** Field numbers of pzxid, cversion and the child count in Stat. */
 const CHILD_STAT_FIELDS = [3, 7, 13];
+/** After more ACL changes than this, a change's values are withheld without a check, which bounds the work per event. */
+const LATER_ACLS_MAX = 64;
 
 /**
  * Returns true if the access policy lets the reader see a change to `path`. A hidden change produces no child event for the parent either.
@@ -21,7 +26,22 @@ export function mayReceive(tree: Tree, reader: ReadCaller, change: ChangeRecord,
   return isVisible(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
 }
 
-/** Like `eventDetails`, but omits what the access policy hides. */
+/** Returns the present ACL of a changed path, and the ACLs that were set after the change. Returns null if there are too many. */
+export function laterAclsOf(tree: Tree, position: number, { path }: ChangeRecord): readonly number[] | null {
+  const positions = tree.history
+    .aclChangesOf(path)
+    .slice(-LATER_ACLS_MAX - 1)
+    .filter((at) => at > position);
+  return positions.length > LATER_ACLS_MAX ? null : [tree.lookup(path)?.acl ?? 0, ...positions.map((at) => tree.history.at(at).acl)];
+}
+
+/** Returns the `Visibility` of a change's values. */
+export function valueVisibility(tree: Tree, reader: ReadCaller, { path }: ChangeRecord, laterAcls: readonly number[] | null): number {
+  const isGranted = laterAcls?.every((acl) => tree.mayRead(acl, reader)) ?? tree.callers.principalOf(reader).isSuperuser;
+  return isGranted ? tree.callers.visibilityOf(path, reader) : Visibility.name;
+}
+
+/** Like `eventDetails`, but omits what the access policy or a later ACL hides. */
 export function visibleDetails(
   tree: Tree,
   reader: ReadCaller,
@@ -32,7 +52,7 @@ export function visibleDetails(
 ): EncodedEventDetails | undefined {
   const details = eventDetails(tree, position, change, type, requestedValues);
   if (details === undefined) return undefined;
-  const visibility = tree.callers.visibilityOf(change.path, reader);
+  const visibility = valueVisibility(tree, reader, change, laterAclsOf(tree, position, change));
   if (visibility <= Visibility.name) return withoutValues(details);
   return visibility === Visibility.full || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
 }

@@ -3,6 +3,7 @@ import type { Difference, DiffRequest, DiffResponse, HistoryRange } from '@grove
 import type { QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
 import { pathEndOf, pathStartOf } from './batch-columns';
+import { LaterAcls } from './later-acls';
 import { Moments } from './moments';
 import { PathScope } from './path-scope';
 import { PAUSE_INTERVAL } from './query-budget';
@@ -35,6 +36,7 @@ export async function* diff(
   await listChangedPaths(query, scope, range);
   const root = query.paths.add(scope.root, 0, scope.root.length);
   await listAllAncestors(query, replayed);
+  query.laterAcls = await LaterAcls.after(query, context, range.first.zxid);
   const replay = await Replay.at(query, range.first.zxid, replayed, 'listed');
   const comparison = new Comparison(query, new ValueLoader(query, replay.base), audience, !request.withoutData);
   if (audience === 'restore') replay.onDeletion = (path, state) => comparison.noteDeletion(path, state);

@@ -7,6 +7,7 @@ import { kindOf, pathEndOf, pathStartOf, type Position } from './batch-columns';
 import { ChangeAuthors, type ChangeAuthor } from './change-author';
 import { ChangeWindow, WINDOW_GROWTH } from './change-window';
 import { checkWriter } from './check-writer';
+import { LaterAcls } from './later-acls';
 import { Moments } from './moments';
 import { PathScope } from './path-scope';
 import { badArguments } from './query-errors';
@@ -49,6 +50,7 @@ export async function* listChanges(
     const isLast = await fill(window, scope, writer, endOfZxid(range.first.zxid), upTo);
     const oldest = window.changes.at(-1);
     if (oldest === undefined) break;
+    query.laterAcls = await LaterAcls.after(query, context, oldest.zxid - 1);
     const values = await window.replay('newestFirst');
     const readableStates = ({ before, after }: WindowChange): number[] => [before, after].map((state) => ifReadable(window.query, state));
     const visible = window.changes.filter(

@@ -1,5 +1,5 @@
-import { EventType, readUtf8, RequestedValues } from '@grove/tree';
-import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, writeStat, writeWatchEvent } from '@grove/wire';
+import { ChangeNumber, EventType, readUtf8, RequestedValues } from '@grove/tree';
+import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, Right, writeStat, writeWatchEvent } from '@grove/wire';
 import type { EncodedEventDetails, Stat } from '@grove/wire';
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
@@ -97,6 +97,7 @@ class EventReplay {
   private async *eventsOf(window: Window): AsyncIterable<MissedEvents> {
     const { query, changes } = window;
     const values = changes.some(({ details }) => details.values !== 0) ? await window.replay('oldestFirst') : null;
+    const withheldBefore = values === null ? null : await this.withheldBefore(window);
     const statesOf = ({ details, before, after }: WindowChange): number[] => [
       (details.values & RequestedValues.previousData) === 0 ? 0 : ifReadable(query, before),
       (details.values & RequestedValues.data) === 0 ? 0 : ifReadable(query, after),
@@ -105,10 +106,31 @@ class EventReplay {
     for await (const run of values?.runs(changes, statesOf) ?? [changes]) {
       for (const change of run) {
         const path = query.paths.textOf(change.path);
-        const full = this.add(change, change.details, path, values === null ? {} : valuesOf(query, values, change, path));
+        const isWithheld = change.zxid < (withheldBefore?.get(change.path) ?? 0);
+        const full = this.add(change, change.details, path, values === null ? {} : valuesOf(query, values, change, path, isWithheld));
         if (full !== null) yield full;
       }
     }
+  }
+
+  /** Returns, by path ID, the zxid before which a later ACL withholds the values of changes, as `laterAclsOf` in packages/engine does. */
+  private async withheldBefore({ query, changes }: Window): Promise<ReadonlyMap<number, number>> {
+    const limits = new Map<number, number>();
+    const deniedNow = new Set<number>();
+    for await (const { batch, start, end } of query.changes(changes[0] ?? this.end, this.end, 'oldestFirst')) {
+      for (let index = start; index < end; index += 1) {
+        const kind = batch.kinds[index];
+        const path =
+          kind === ChangeNumber.dataChanged ? 0 : query.paths.find(batch.paths, pathStartOf(batch, index), pathEndOf(batch, index));
+        if (path === 0) continue;
+        if (kind === ChangeNumber.deleted || query.access.aclGrants(query.aclOf(batch, batch.acls[index]), Right.read))
+          deniedNow.delete(path);
+        else deniedNow.add(path);
+        if (kind === ChangeNumber.aclChanged && deniedNow.has(path)) limits.set(path, batch.zxids[index] ?? 0);
+      }
+    }
+    for (const path of deniedNow) limits.set(path, Infinity);
+    return limits;
   }
 
   /** Adds the events of a change to one page. Returns the preceding events if they fill a response. */
@@ -138,13 +160,13 @@ class EventReplay {
 }
 
 /** Returns the values of an event, as `visibleDetails` in packages/engine does for a recent change. */
-function valuesOf(query: QueryState, values: ValueLoader, change: WindowChange, path: string): EncodedEventDetails {
+function valuesOf(query: QueryState, values: ValueLoader, change: WindowChange, path: string, isWithheld: boolean): EncodedEventDetails {
   const { states, access } = query;
   const { before, after, details } = change;
   const needsData = (details.values & RequestedValues.data) !== 0;
   const needsPreviousData = (details.values & RequestedValues.previousData) !== 0;
   // The policy document contains credential hashes. A client that receives no value reads the znode instead.
-  if (ifReadable(query, before || after) === 0 || path === POLICY_PATH || holdsQuotaUsage(query, change.path)) {
+  if (isWithheld || ifReadable(query, before || after) === 0 || path === POLICY_PATH || holdsQuotaUsage(query, change.path)) {
     return { ...(needsData && { dataAbsent: true }), ...(needsPreviousData && { previousDataAbsent: true }) };
   }
   const childFields = access.hidesChildrenOf(path) ? { pzxid: 0, cversion: 0, numChildren: 0 } : {};

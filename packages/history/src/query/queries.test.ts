@@ -167,6 +167,44 @@ describe('permissions', () => {
     expect(differences).toMatchObject([{ before: { stat: null, data: { length: 0 } }, dataDiffers: false, aclDiffers: true }]);
   });
 
+  const setAcl = (path: string, acl: readonly Acl[]): Operation => ({ type: 'setAcl', path, acl, aversion: null });
+
+  test.each<[string, Operation[], boolean]>([
+    ['tightened', [setAcl('/a', ANN_ONLY)], false],
+    ['tightened and deleted', [setAcl('/a', ANN_ONLY), remove('/a')], false],
+    ['tightened, deleted and recreated open', [setAcl('/a', ANN_ONLY), remove('/a'), create('/a')], false],
+    ['recreated closed', [remove('/a'), create('/a', '', { acl: ANN_ONLY })], false],
+    ['tightened and opened again', [setAcl('/a', ANN_ONLY), setAcl('/a', OPEN)], true],
+    ['deleted', [remove('/a')], true],
+  ])('the past of a znode that was %s requires its latest ACL', async (_name, later, isOpen) => {
+    const history = historyOf(create('/a', 'secret'), ...later);
+    const { queries } = history;
+    for (const [identities, isShown] of [[[], isOpen] as const, [ANN, true] as const]) {
+      const context = history.context(identities);
+      const { znodes } = await only(queries.readAt(read('/', { at: { zxid: 2 } }), context));
+      const { changes } = await only(queries.listChanges(list('/a', { until: { zxid: 2 } }), context));
+      const { differences } = await only(queries.diff({ ...since('/', 1), to: { zxid: 2 } }, context));
+      const values = [znodes.at(-1), changes[0]?.after, differences[0]?.after].map((znode) => text(znode?.data));
+      expect(values).toEqual(values.map(() => (isShown ? 'secret' : '')));
+    }
+    const { events } = await only(queries.missedEvents({ watches: [watch('/a', { withData: true })], after: START }, history.context([])));
+    expect(text(events[0]).includes('secret')).toBe(later.length === 1 && isOpen);
+  });
+
+  test('an ACL that was tightened in a gap applies, and the past is refused while the present is not recorded', async () => {
+    const history = historyOf(create('/a', 'secret'), setAcl('/a', ANN_ONLY), create('/b'));
+    history.snapshot();
+    const source = history.source();
+    const readWith = (zxids: number[], more = {}): Promise<unknown> => {
+      const ranges = zxids.map((zxid) => ({ first: { zxid: zxid === 2 ? 1 : zxid, timeMs: 0 }, last: { zxid, timeMs: 0 } }));
+      const queries = historyQueries({ ...source, changes: { ...source.changes, ranges } });
+      return only(queries.readAt(read('/a', { at: { zxid: 2 } }), { ...history.context([]), ...more }));
+    };
+    await expect(readWith([2, 4])).rejects.toMatchObject({ code: ErrorCode.NOAUTH });
+    await expect(readWith([2])).rejects.toMatchObject({ code: ErrorCode.COMPACTED });
+    await expect(readWith([2, 4], { isOvertakenRead: true })).resolves.toMatchObject({ znodes: [{ stat: { dataLength: 6 } }] });
+  });
+
   test('the current policy hides the past of a path, whether or not it existed', async () => {
     const rules = [
       { path: '/a', who: 'world:anyone', allow: ['read'] },

@@ -10,7 +10,7 @@ export function hiddenByPolicy(): HistoryError {
 }
 
 export function deniedByAcl(zxid: number): HistoryError {
-  return new HistoryError(ErrorCode.NOAUTH, `the ACL that the znode had at zxid ${zxid} does not grant READ`);
+  return new HistoryError(ErrorCode.NOAUTH, `the znode's ACL does not grant READ, either at zxid ${zxid} or in its latest version`);
 }
 
 /** Reports files that contradict each other. The code is COMPACTED, so that clients try the other replicas. */

@@ -3,12 +3,13 @@ import { Right, END_OF_ZXID } from '@grove/wire';
 import type { QueryContext } from '../history-queries';
 import type { BaseSnapshot, ChangeBatch, HistorySource } from '../history-source';
 import { countUpTo, type Position } from './batch-columns';
+import type { AclRight, LaterAcls } from './later-acls';
 import { LogEntries } from './log-entries';
 import type { PathScope } from './path-scope';
 import { PathTable } from './path-table';
 import { QueryBudget } from './query-budget';
 import { hiddenByPolicy, inconsistentHistory } from './query-errors';
-import { ZnodeStates } from './znode-states';
+import { Word, ZnodeStates } from './znode-states';
 
 /** The memory that an interned ACL takes besides its bytes. */
 const ACL_OVERHEAD_BYTES = 64;
@@ -34,6 +35,8 @@ export class QueryState {
   readonly log: LogEntries;
   /** The sequence floor of the base that was scanned last. */
   sequenceFloor = 0;
+  /** Must be set after the paths are listed, and before any permission on a state is checked. */
+  laterAcls: LaterAcls | null = null;
   /** The query's IDs of the ACLs of the current batch. */
   private readonly batchAcls = new Map<number, number>();
 
@@ -57,6 +60,11 @@ export class QueryState {
     const { access } = this;
     if (!(depth === 0 ? access.policyGrants(root, 0, root.length, Right.read) : access.maySee(root, 0, root.length)))
       throw hiddenByPolicy();
+  }
+
+  /** Returns true if a state's own ACL and the later ACLs grant a permission. */
+  aclsGrant(state: number, right: AclRight): boolean {
+    return this.access.aclGrants(this.states.word(state, Word.acl), right) && this.laterAcls?.grants(state, right) !== false;
   }
 
   /** Yields the changes in (after, upTo]. Only one iteration may be in progress at a time. */
@@ -87,6 +95,19 @@ export class QueryState {
     const acl = this.access.internAcl(encoded);
     if (this.access.aclBytes > before) this.budget.charge(encoded.length + ACL_OVERHEAD_BYTES);
     return acl;
+  }
+
+  /** Maps ACL IDs of a base snapshot to the query's. The ACLs are at the start of a snapshot, so this scan is short. */
+  async aclsOfBase(base: BaseSnapshot, ids: ReadonlySet<number>): Promise<ReadonlyMap<number, number>> {
+    const acls = new Map<number, number>(ids.has(0) ? [[0, 0]] : []);
+    const visitor: SnapshotVisitor = {
+      selects: () => false,
+      acl: (id, bytes, start, end) => {
+        if (ids.has(id)) acls.set(id, this.internAcl(bytes.subarray(start, end)));
+      },
+    };
+    if (acls.size < ids.size) await this.scan(base, visitor, () => acls.size === ids.size);
+    return acls;
   }
 
   /** Scans a base snapshot. If `isDone` is given, the scan stops as soon as it returns true, which it must do by the end. */

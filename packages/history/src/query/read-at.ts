@@ -2,6 +2,7 @@ import { ErrorCode, type PastZnode, type ReadAtRequest, type ReadAtResponse } fr
 import { HistoryError } from '../history-error';
 import type { QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
+import { LaterAcls } from './later-acls';
 import { Moments, pointText } from './moments';
 import { PathScope } from './path-scope';
 import { badArguments, deniedByAcl } from './query-errors';
@@ -22,6 +23,7 @@ export async function* readAt(source: HistorySource, request: ReadAtRequest, con
   query.authorize(scope);
   const at = await (await Moments.of(source.changes, context)).pointOf(request.at);
   const { base } = await Replay.at(query, at.zxid, scope, 'scope');
+  query.laterAcls = await LaterAcls.after(query, context, at.zxid);
 
   const mayList = (path: number): boolean => !hidesDescendants(query, paths.stateOf(path));
   const root = paths.find(scope.root, 0, scope.root.length);

@@ -87,7 +87,7 @@ test.each(seeds(2))(
         const { ranges } = source.changes;
         const nowZxid = ranges.at(-1)?.last.zxid ?? 0;
         for (let round = 0; round < 8; round += 1) {
-          items += await compareQueries(historyQueries(source), reference, random.pick(ranges), nowZxid, random);
+          items += await compareQueries(historyQueries(source), reference, random.pick(ranges), nowZxid, random, ranges);
         }
         await source.changes.close();
       }

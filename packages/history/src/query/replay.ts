@@ -186,24 +186,12 @@ export class Replay {
     for (const [parent, count] of hiddenChildren) states.setWord(this.writable(parent, this.zxid), Word.hiddenChildren, count);
   }
 
-  /** Replaces the snapshot's ACL IDs with the query's. The ACLs are at the start of a snapshot, so this second scan is short. */
+  /** Replaces the snapshot's ACL IDs with the query's. */
   private async loadAcls(): Promise<void> {
-    const { query } = this;
-    const { states } = query;
-    const acls = new Map<number, number>();
-    for (let state = 1; state < states.limit; state += 1) acls.set(states.word(state, Word.acl), 0);
-    acls.delete(0);
-    let missing = acls.size;
-    if (missing === 0) return;
-    const visitor: SnapshotVisitor = {
-      selects: () => false,
-      acl: (id, bytes, start, end) => {
-        if (acls.get(id) !== 0) return;
-        acls.set(id, query.internAcl(bytes.subarray(start, end)));
-        missing -= 1;
-      },
-    };
-    await query.scan(this.base, visitor, () => missing === 0);
+    const { states } = this.query;
+    const ids = new Set<number>();
+    for (let state = 1; state < states.limit; state += 1) ids.add(states.word(state, Word.acl));
+    const acls = await this.query.aclsOfBase(this.base, ids);
     for (let state = 1; state < states.limit; state += 1) states.setWord(state, Word.acl, acls.get(states.word(state, Word.acl)) ?? 0);
   }
 }

@@ -57,7 +57,9 @@ test.each(seeds(2))('under an access policy, a past state reveals what a live re
     // The data of a live read is valid only until the next operation.
     const nodes = live.result?.type === 'getSubtree' ? live.result.nodes.map((node) => ({ ...node, data: node.data.slice() })) : [];
     applyRandomBlocks(history, random, 2);
-    const past = collect(history.queries.readAt({ path, at, depth: -1, withoutData: false }, history.context(identities)));
+    const past = collect(
+      history.queries.readAt({ path, at, depth: -1, withoutData: false }, { ...history.context(identities), nowZxid: at.zxid }),
+    );
     if (nodes.length === 0) {
       await expect(past).rejects.toMatchObject({ code: live.code === ErrorCode.OK ? ErrorCode.NONODE : live.code });
       continue;

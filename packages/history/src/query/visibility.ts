@@ -1,7 +1,6 @@
 import { Right } from '@grove/wire';
 import { parentEndOf } from './path-scope';
 import type { QueryState } from './query-state';
-import { Word } from './znode-states';
 
 /**
  * The rule by which every query reveals paths. As in a walk of the live tree, a path below the query's root is revealed only if the caller
@@ -9,8 +8,8 @@ import { Word } from './znode-states';
  */
 
 /** Returns true if a znode's ACL hides the paths below it. The state 0, of a znode that does not exist, hides nothing. */
-export function hidesDescendants({ access, states }: QueryState, state: number): boolean {
-  return state !== 0 && !access.aclGrants(states.word(state, Word.acl), Right.read);
+export function hidesDescendants(query: QueryState, state: number): boolean {
+  return state !== 0 && !query.aclsGrant(state, Right.read);
 }
 
 /** Returns true if the current state of an ancestor hides a path. Only the ancestors that `listAncestors` has added count. */

@@ -10,10 +10,10 @@ const NO_ACL: readonly Acl[] = [];
 /** The recipient of a result. A restore runs inside the replica, and needs credential hashes and true sequence counters. */
 export type Audience = 'client' | 'restore';
 
-/** Returns true if the policy and the znode's ACL both grant a permission. Returns false for the state 0. */
+/** Returns true if the policy and the znode's ACLs all grant a permission. Returns false for the state 0. */
 export function isGranted(query: QueryState, state: number, right: typeof Right.read | typeof Right.admin): boolean {
   const { access, paths, states } = query;
-  if (state === 0 || !access.aclGrants(states.word(state, Word.acl), right)) return false;
+  if (state === 0 || !query.aclsGrant(state, right)) return false;
   if (!access.isRestricted) return true;
   const path = paths.bytesOf(states.word(state, Word.path));
   return access.policyGrants(path, 0, path.length, right);

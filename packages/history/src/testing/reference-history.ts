@@ -32,8 +32,8 @@ export interface RecordedChange {
   readonly timeMs: number;
   readonly type: ChangeType;
   readonly path: string;
-  /** The ACLs of the znode's ancestors at the time of the change, by path. */
-  readonly ancestorAcls: ReadonlyMap<string, ReferenceAcl>;
+  /** The znode's ancestors at the time of the change, by path. */
+  readonly ancestors: ReadonlyMap<string, ReferenceZnode>;
   readonly cause: ChangeCause;
   readonly sessionId: number;
   readonly identities: readonly string[];
@@ -59,7 +59,7 @@ export class ReferenceHistory {
   private readonly states = new Map<number, ReferenceState>();
   private latest: ReferenceState = new Map();
   /** The changed znode at the moment when the reference tree recorded the change. */
-  private readonly atChange = new WeakMap<ReferenceChange, { znode: ReferenceZnode } & Pick<RecordedChange, 'ancestorAcls'>>();
+  private readonly atChange = new WeakMap<ReferenceChange, { znode: ReferenceZnode } & Pick<RecordedChange, 'ancestors'>>();
   private readonly origins = new Map<number, Origin>();
   private timeMs = 0;
 
@@ -67,7 +67,7 @@ export class ReferenceHistory {
   constructor(blocks: readonly Block[]) {
     const { changes } = this.tree;
     changes.push = (change: ReferenceChange): number => {
-      this.atChange.set(change, { znode: this.znodeAt(change.path), ancestorAcls: this.ancestorAclsOf(change.path) });
+      this.atChange.set(change, { znode: this.znodeAt(change.path), ancestors: this.ancestorsOf(change.path) });
       return Array.prototype.push.call(changes, change);
     };
     this.saveState(0);
@@ -104,13 +104,13 @@ export class ReferenceHistory {
     this.states.set(zxid, this.latest);
   }
 
-  private ancestorAclsOf(path: string): Map<string, ReferenceAcl> {
-    const acls = new Map<string, ReferenceAcl>();
+  private ancestorsOf(path: string): Map<string, ReferenceZnode> {
+    const ancestors = new Map<string, ReferenceZnode>();
     for (let ancestor = path; ancestor !== '/';) {
       ancestor = ancestor.slice(0, Math.max(1, ancestor.lastIndexOf('/')));
-      acls.set(ancestor, this.tree.znodes.get(ancestor)?.acl ?? []);
+      ancestors.set(ancestor, this.znodeAt(ancestor));
     }
-    return acls;
+    return ancestors;
   }
 
   private znodeAt(path: string): ReferenceZnode {
@@ -131,7 +131,7 @@ export class ReferenceHistory {
       timeMs,
       type: 'dataChanged',
       path: CONFIG,
-      ancestorAcls: this.ancestorAclsOf(CONFIG),
+      ancestors: this.ancestorsOf(CONFIG),
       ...author,
       before,
       after: this.znodeAt(CONFIG),
@@ -198,7 +198,7 @@ export class ReferenceHistory {
       const { zxid, ordinal, kind: type, path } = change;
       const observed = this.atChange.get(change);
       if (observed === undefined) throw new Error('a change was not observed');
-      const { znode: now, ancestorAcls } = observed;
+      const { znode: now, ancestors } = observed;
       let before = type === 'created' ? null : type === 'deleted' ? now : (latest.get(path) ?? null);
       // Earlier operations of a multi may have changed the children.
       const { pzxid, cversion, numChildren } = now.stat;
@@ -206,7 +206,7 @@ export class ReferenceHistory {
       latest.set(path, now);
       const sessionId = author.cause === 'sessionExpired' ? now.stat.ownerSessionId : author.sessionId;
       const after = type === 'deleted' ? null : now;
-      this.changes.push({ zxid, ordinal, timeMs: this.timeMs, type, path, ancestorAcls, ...author, sessionId, before, after });
+      this.changes.push({ zxid, ordinal, timeMs: this.timeMs, type, path, ancestors, ...author, sessionId, before, after });
     }
   }
 }

@@ -30,6 +30,7 @@ async function resultOrCode<Result>(result: Promise<Result>): Promise<Result | n
 
 /**
  * Runs one random query of each kind within a range, and throws unless each result equals the reference's. Returns the number of items.
+ * `retained` are the ranges of the history that is queried.
  * @throws HistoryError COMPACTED if a query is refused.
  */
 export async function compareQueries(
@@ -38,6 +39,7 @@ export async function compareQueries(
   range: HistoryRange,
   nowZxid: number,
   random: SeededRandom,
+  retained: readonly HistoryRange[] = [range],
 ): Promise<number> {
   const randomZxid = (): number => range.first.zxid + random.below(range.last.zxid - range.first.zxid + 1);
   const [from = 0, to = 0] = [randomZxid(), randomZxid()].sort((one, other) => one - other);
@@ -46,7 +48,7 @@ export async function compareQueries(
   const recursive = random.below(4) > 0;
   // With the smaller limit, data is read twice, and a list of changes takes several windows.
   const context: QueryContext = { nowZxid, identities: random.pick(CALLERS), policy: null, memoryMaxBytes: random.pick([60_000, 1 << 28]) };
-  const expected = new ReferenceQueries(reference, context.identities, withoutData);
+  const expected = new ReferenceQueries(reference, context.identities, withoutData, latestAcls(reference, retained, nowZxid));
   let items = 0;
   const compare = async (request: object, actual: Promise<readonly unknown[]>, expected: readonly unknown[] | number): Promise<void> => {
     deepStrictEqual(plain({ request, context, result: await resultOrCode(actual) }), plain({ request, context, result: expected }));
@@ -81,20 +83,36 @@ export async function compareQueries(
   return items;
 }
 
+/** By path and creation order, the last ACL of each znode that the history has seen. */
+type LatestAcls = ReadonlyMap<string, ReadonlyMap<number, ReferenceAcl>>;
+
+function latestAcls(reference: ReferenceHistory, retained: readonly HistoryRange[], nowZxid: number): LatestAcls {
+  const latest = new Map<string, Map<number, ReferenceAcl>>();
+  const note = (path: string, znode: ReferenceZnode | null): void => {
+    if (znode !== null) latest.set(path, (latest.get(path) ?? new Map<number, ReferenceAcl>()).set(znode.creationOrder, znode.acl));
+  };
+  for (const { first, last } of retained.filter((range) => range.first.zxid <= nowZxid)) {
+    for (const [path, znode] of reference.stateAt(first.zxid)) note(path, znode);
+    for (const { zxid, path, after } of reference.changes) if (zxid > first.zxid && zxid <= Math.min(last.zxid, nowZxid)) note(path, after);
+  }
+  return latest;
+}
+
 /** The specification of the queries without an access policy, computed from full copies of the states. */
 class ReferenceQueries {
   constructor(
     private readonly reference: ReferenceHistory,
     private readonly identities: readonly string[],
     private readonly withoutData: boolean,
+    private readonly latest: LatestAcls,
   ) {}
 
   readAt(root: string, zxid: number, depth: number): PastZnode[] | number {
     const state = this.reference.stateAt(zxid);
     if (!state.has(root)) return ErrorCode.NONODE;
-    if (!this.mayRead(state.get(root))) return ErrorCode.NOAUTH;
+    if (!this.mayRead(root, state.get(root))) return ErrorCode.NOAUTH;
     const visit = (path: string, levels: number): PastZnode[] => {
-      const children = levels === 0 || !this.mayRead(state.get(path)) ? [] : childrenOf(path, state);
+      const children = levels === 0 || !this.mayRead(path, state.get(path)) ? [] : childrenOf(path, state);
       return [this.view(path, state.get(path)) ?? [], children.flatMap((child) => visit(child, levels - 1))].flat();
     };
     return visit(root, depth);
@@ -104,11 +122,11 @@ class ReferenceQueries {
     const [earlier, later] = [this.reference.stateAt(from), this.reference.stateAt(to)];
     const either = new Map([...later, ...earlier]);
     if (!either.has(root)) return [];
-    if (!this.mayRead(earlier.get(root)) && !this.mayRead(later.get(root))) return ErrorCode.NOAUTH;
+    if (!this.mayRead(root, earlier.get(root)) && !this.mayRead(root, later.get(root))) return ErrorCode.NOAUTH;
     const visit = (path: string): Difference[] => {
       const [before, after] = [earlier.get(path), later.get(path)];
       const existing = [before, after].filter((znode) => znode !== undefined);
-      const readable = existing.filter((znode) => this.mayRead(znode)).length;
+      const readable = existing.filter((znode) => this.mayRead(path, znode)).length;
       const dataDiffers = readable === 2 && before?.data !== after?.data && !isQuotaUsage(path);
       const aclDiffers = existing.length === 2 && readable > 0 && JSON.stringify(before?.acl) !== JSON.stringify(after?.acl);
       const differs =
@@ -122,12 +140,12 @@ class ReferenceQueries {
   changes(root: string, recursive: boolean, from: number, to: number): Change[] {
     const isBelow = (path: string): boolean => recursive && (root === '/' || path.startsWith(`${root}/`));
     return this.reference.changes
-      .filter(({ zxid, before, after }) => zxid > from && zxid <= to && (this.mayRead(before) || this.mayRead(after)))
+      .filter(({ zxid, path, before, after }) => zxid > from && zxid <= to && (this.mayRead(path, before) || this.mayRead(path, after)))
       .filter(({ path }) => path === root || isBelow(path))
-      .filter(({ ancestorAcls }) => [...ancestorAcls].every(([path, acl]) => path.length < root.length || this.grants(acl, RIGHT.read)))
+      .filter(({ ancestors }) => [...ancestors].every(([path, znode]) => path.length < root.length || this.mayRead(path, znode)))
       .reverse()
       .map(({ zxid, ordinal, timeMs, type, path, cause, sessionId, identities, before, after }) => {
-        const isAdmin = [before, after].some((znode) => znode !== null && this.grants(znode.acl, RIGHT.admin));
+        const isAdmin = [before, after].some((znode) => znode !== null && this.grants(path, znode, RIGHT.admin));
         const shown = isAdmin ? [...new Set(identities)].map((identity) => identityOf(withoutHash(identity, ':x'))) : [];
         const cursor = encodeCursor(zxid, ordinal);
         return {
@@ -147,7 +165,7 @@ class ReferenceQueries {
 
   private view(path: string, znode: ReferenceZnode | null | undefined): PastZnode | null {
     if (znode === null || znode === undefined) return null;
-    if (!this.mayRead(znode)) return { path, data: new Uint8Array(0), noData: false, stat: null, acl: [] };
+    if (!this.mayRead(path, znode)) return { path, data: new Uint8Array(0), noData: false, stat: null, acl: [] };
     const text = isQuotaUsage(path) ? null : znode.data;
     return {
       path,
@@ -158,12 +176,13 @@ class ReferenceQueries {
     };
   }
 
-  private mayRead(znode: ReferenceZnode | null | undefined): boolean {
-    return znode !== null && znode !== undefined && this.grants(znode.acl, RIGHT.read);
+  private mayRead(path: string, znode: ReferenceZnode | null | undefined): boolean {
+    return znode !== null && znode !== undefined && this.grants(path, znode, RIGHT.read);
   }
 
-  private grants(acl: ReferenceAcl, right: number): boolean {
-    return grants(acl, right, { session: [], call: this.identities });
+  private grants(path: string, znode: ReferenceZnode, right: number): boolean {
+    const later = [...(this.latest.get(path) ?? [])].filter(([order]) => order >= znode.creationOrder).map(([, acl]) => acl);
+    return [znode.acl, ...later].every((acl) => grants(acl, right, { session: [], call: this.identities }));
   }
 }
 

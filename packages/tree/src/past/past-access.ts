@@ -38,6 +38,10 @@ export class PastAccess {
     this.views = new CallerViews(sessions, this.check, new OperationDecoder());
   }
 
+  get isSuperuser(): boolean {
+    return this.check.principal.isSuperuser;
+  }
+
   /** False if the policy grants the caller everything, or if there is no policy. */
   get isRestricted(): boolean {
     return this.check.principal.grants !== null;

@@ -42,7 +42,7 @@ export function redactSessionNames(credentials: readonly string[]): readonly str
     .filter((credential) => !isMarker(credential))
     .map((credential) => {
       const opener = parseOpenerMarker(credential);
-      if (opener !== null) return `user:${opener.name}`;
+      if (opener !== null) return opener.identity;
       return isLogin(credential) ? (decodeLogin(credential).identities[0] ?? '') : credential;
     });
   return [...new Set(names.map(redactSubject))];

@@ -1,9 +1,10 @@
 import { ADMIN_ROLE, POLICY_PATH, Right, decodePolicy, type AccessPolicy, type AccessUser, type RightName } from '@grove/wire';
-import { FEATURE_LEVEL_NEWEST } from '../feature-level';
+import { FEATURE_LEVEL_NEWEST, Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
 import { ANYONE, IdentitySet, parseAnyIdentity, type AclIdentity } from '../state/identity';
 import { QUOTA_ROOT } from '../state/quota-znodes';
+import { KEY_MARKER_PREFIX } from '../state/session-markers';
 import { Grants, type CompiledRule } from './grants';
 import { RulePaths } from './rule-paths';
 
@@ -16,6 +17,8 @@ const GRANTS_CACHE_SIZE = 1_024;
 export class Policy {
   readonly admitsAnonymous: boolean;
   readonly users: ReadonlyMap<string, AccessUser>;
+  /** The key markers of the revoked certificates. */
+  readonly revokedKeys: ReadonlySet<string>;
   private readonly paths = new RulePaths();
   private readonly rulesOf = new Map<string, CompiledRule[]>();
   private readonly rolesOf = new Map<string, string[]>();
@@ -39,6 +42,7 @@ export class Policy {
   ) {
     this.admitsAnonymous = document.anonymous;
     this.users = new Map(document.users.map((user) => [user.name, user]));
+    this.revokedKeys = new Set(document.revoked?.map(({ key }) => KEY_MARKER_PREFIX + key));
     for (const { name, members } of document.roles) for (const member of members) append(this.rolesOf, member, `role:${name}`);
     for (const { path, who, allow, deny } of document.rules) {
       append(this.rulesOf, who, { pathIndex: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
@@ -97,7 +101,9 @@ export class Policy {
  * Returns the first validation error, or null. Referenced users and roles must exist, because a deny rule with a misspelled name would
  * silently deny nothing.
  */
-function validatePolicy({ users, roles, rules }: AccessPolicy, featureLevel: number): string | null {
+function validatePolicy({ users, roles, rules, revoked }: AccessPolicy, featureLevel: number): string | null {
+  if (revoked !== undefined && featureLevel < Feature.revokedCertificates)
+    return `revoking a certificate requires feature level ${Feature.revokedCertificates}; run \`grove member raise\``;
   const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
   const validateSubject = (subject: string): string | null => {
     if (subject !== AUTHENTICATED && parseAnyIdentity(subject, featureLevel) === null)

@@ -75,14 +75,17 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
   /** The `sasl` identities of Kerberos logins. They match only ACLs, because in the policy `sasl:NAME` means the policy's user. */
   const forAclsOnly = new Set<string>();
   let expiresAtMs = Infinity;
-  let isRevoked = false;
-  let isOpenerRemoved = false;
+  // A revoked certificate voids the caller's other credentials too, so that it cannot remain a superuser.
+  const hasRevokedKey = credentials.some((credential) => policy?.revokedKeys.has(credential) === true);
+  let isRevoked = hasRevokedKey;
+  /** This affects no permission, so it is checked only before an entry is logged. */
+  let isOpenerRevoked = false;
   let isAnonymous = true;
-  for (const credential of credentials) {
+  for (const credential of hasRevokedKey ? NO_IDENTITIES : credentials) {
     if (isMarker(credential)) continue;
     const opener = parseOpenerMarker(credential);
     if (opener !== null) {
-      isOpenerRemoved ||= policy?.users.get(opener.name)?.id !== opener.userId;
+      isOpenerRevoked ||= opener.user !== null && policy?.users.get(opener.user.name)?.id !== opener.user.id;
       continue;
     }
     if (!isLogin(credential)) {
@@ -123,8 +126,7 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
     address,
     isSuperuser,
     isAdmitted,
-    isRevoked,
-    isOpenerRemoved,
+    revoked: hasRevokedKey ? 'certificate' : isRevoked || isOpenerRevoked ? 'login' : null,
     expiresAtMs,
     grants,
   };

@@ -68,7 +68,16 @@ export interface HistoryTail {
 export type HistoryView = Readonly<
   Pick<
     ChangeHistory,
-    'firstZxid' | 'heldBytes' | 'oldestPosition' | 'nextPosition' | 'at' | 'positionAfter' | 'hasChangeAfter' | 'setReader' | 'drain'
+    | 'firstZxid'
+    | 'heldBytes'
+    | 'oldestPosition'
+    | 'nextPosition'
+    | 'at'
+    | 'positionAfter'
+    | 'hasChangeAfter'
+    | 'aclChangesOf'
+    | 'setReader'
+    | 'drain'
   >
 >;
 
@@ -92,6 +101,8 @@ export class ChangeHistory {
    */
   private shrunkAt = 0;
   private aclsCheckedAt = 0;
+  /** The positions of the retained ACL changes, by path. */
+  private readonly aclChanges = new Map<string, number[]>();
   private reader: ChangeReader | null = null;
   /** The position of the first record that the reader has not received. */
   private unreadPosition = 0;
@@ -126,6 +137,10 @@ export class ChangeHistory {
     this.acls.retain(parentAcl);
     segment.pathEnds[index] = start + pathLength;
     segment.count = index + 1;
+    if (kind === ChangeNumber.aclChanged) {
+      const path = readUtf8(paths, pathStart, pathStart + pathLength);
+      if (this.aclChanges.get(path)?.push(this.nextPosition) === undefined) this.aclChanges.set(path, [this.nextPosition]);
+    }
     this.nextPosition += 1;
     this.heldBytes += RECORD_BYTES + pathLength;
     if (
@@ -138,6 +153,10 @@ export class ChangeHistory {
     while (this.heldBytes > this.maxBytes) {
       this.dropOldest();
     }
+  }
+
+  aclChangesOf(path: string): readonly number[] {
+    return this.aclChanges.get(path) ?? [];
   }
 
   /** Sets the reader of all later records, or removes it. A record is passed to the reader by `drain`, or else before it is dropped. */
@@ -300,6 +319,7 @@ export class ChangeHistory {
   /** Starts an empty history at the position of the oldest history record in a snapshot. */
   restoreStart(oldestPosition: number, firstZxid: number): void {
     this.segments = [];
+    this.aclChanges.clear();
     this.oldestPosition = oldestPosition;
     this.nextPosition = oldestPosition;
     this.firstZxid = firstZxid;
@@ -325,6 +345,12 @@ export class ChangeHistory {
     this.firstZxid = (segment.zxids[index] ?? 0) + 1;
     this.acls.release(segment.aclRefs[index] ?? 0);
     this.acls.release(segment.parentAclRefs[index] ?? 0);
+    if (segment.kinds[index] === ChangeNumber.aclChanged) {
+      const path = readUtf8(segment.paths, segment.pathStart(index), segment.pathEnd(index));
+      const positions = this.aclChanges.get(path);
+      positions?.shift();
+      if (positions?.length === 0) this.aclChanges.delete(path);
+    }
     this.oldestPosition += 1;
     if (index + 1 === segment.count) {
       this.segments.shift();

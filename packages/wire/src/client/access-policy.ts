@@ -52,13 +52,21 @@ export interface AccessUser {
   readonly name: string;
   /**
    * A random ID for this user. Each login records the ID, so old logins do not become valid again if the user is removed and then recreated
-   * with the same name.
+   * with the same name. A new ID ends all logins of the user.
    */
   readonly id: string;
   /** The password hash, as `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
   readonly password: string;
   /** The hexadecimal MD5 of `name:realm:password`. If absent, the user cannot authenticate with SASL. */
   readonly sasl?: string;
+}
+
+/** A client certificate that the cluster refuses, together with every other certificate for the same key. */
+export interface RevokedCertificate {
+  /** The hexadecimal SHA-256 of the public key, in DER format (SubjectPublicKeyInfo). */
+  readonly key: string;
+  /** The certificate's subject, for display only. */
+  readonly subject: string;
 }
 
 /** The cluster's users, roles and path rules. See docs/operations/access-control.md. */
@@ -71,6 +79,8 @@ export interface AccessPolicy {
   readonly roles: readonly AccessRole[];
   /** The rules that grant or deny permissions on subtrees. A policy has at most 10,000 rules. */
   readonly rules: readonly AccessRule[];
+  /** The revoked client certificates. Requires feature level 8. */
+  readonly revoked?: readonly RevokedCertificate[];
 }
 
 /**
@@ -106,13 +116,15 @@ export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
 /** Like `decodePolicy`, for JSON that is already parsed. */
 export function validatePolicy(value: unknown): AccessPolicy | string {
   try {
-    const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
+    const names = ['anonymous', 'users', 'roles', 'rules', 'revoked'] as const;
+    const { anonymous, users = [], roles, rules = [], revoked } = fields(value, 'the policy', names);
     if (typeof anonymous !== 'boolean') return 'anonymous: expected true or false';
     const policy = {
       anonymous,
       users: list(users, 'users', userOf),
       roles: list(roles, 'roles', roleOf),
       rules: list(rules, 'rules', ruleOf),
+      ...(revoked !== undefined && { revoked: list(revoked, 'revoked', revokedOf) }),
     };
     if (policy.rules.length > RULES_MAX) return `rules: a policy can have at most ${RULES_MAX} rules`;
     for (const key of ['users', 'roles'] as const) {
@@ -151,6 +163,14 @@ function ruleOf(value: unknown, at: string): AccessRule {
     who: identityOf(who, `${at}.who`),
     ...(allow !== undefined && { allow: list(allow, `${at}.allow`, rightOf) }),
     ...(deny !== undefined && { deny: list(deny, `${at}.deny`, rightOf) }),
+  };
+}
+
+function revokedOf(value: unknown, at: string): RevokedCertificate {
+  const { key, subject } = fields(value, at, ['key', 'subject']);
+  return {
+    key: text(key, `${at}.key`, /^[0-9a-f]{64}$/, 'expected 64 hexadecimal digits'),
+    subject: text(subject, `${at}.subject`, /^[^\n\r]{0,1024}$/, 'expected one line of at most 1024 characters'),
   };
 }
 

@@ -8,11 +8,12 @@ import { dirname, join } from 'node:path';
 import { CliError } from '../errors/cli-error';
 import { textOfFile } from '../input/text-file';
 import { commandLine } from '../output/command-line';
-import { createAuthority, expiryOf, issue, namesOf, renew, type KeyPair } from './certificates';
+import { createAuthority, expiryOf, issue, keyHashOf, namesOf, renew, type KeyPair } from './certificates';
 
 /** The client whose certificate the printed settings make a superuser. */
 export const ADMIN_CLIENT = 'admin';
 export const SETTINGS_FILE = 'grove.env';
+export const REPLICA_COMMON_NAME = 'Grove replica';
 /** Lets a tunnel, or a command on the host itself, verify the replica. */
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '::1'];
 
@@ -50,7 +51,7 @@ function readAuthority(stem: string): KeyPair {
   return { cert, key };
 }
 
-function readCertificate(file: string): { readonly pem: string; readonly certificate: X509Certificate } {
+export function readCertificate(file: string): { readonly pem: string; readonly certificate: X509Certificate } {
   const text = readLines(file);
   const certificate = parsed(file, 'a certificate', () => new X509Certificate(text));
   return { pem: certificate.toString(), certificate };
@@ -81,7 +82,7 @@ export interface HostOptions {
 }
 
 export async function hostFiles({ peer, client }: Authorities, host: string, { names, days, settings }: HostOptions): Promise<Files> {
-  const request = { commonName: 'Grove replica', names: [...new Set([host, ...names])], days };
+  const request = { commonName: REPLICA_COMMON_NAME, names: [...new Set([host, ...names])], days };
   const serverNames = [...new Set([...request.names, ...LOOPBACK_NAMES])];
   const at = `hosts/${host}`;
   return {
@@ -108,6 +109,25 @@ export function replicaSettings(directory: string): Settings {
 export async function clientFiles({ client }: Authorities, name: string, days: number): Promise<Files> {
   const pair = await issue(client, { commonName: name, names: [], usages: ['clientAuth'], days });
   return { ...pairFiles(`clients/${name}/client`, pair), [`clients/${name}/ca.crt`]: client.cert };
+}
+
+/** Returns a copy of a client's current certificate, which is kept after its replacement, so that it can be revoked. */
+export function replacedFiles(directory: string, name: string): Files {
+  const file = join(directory, 'clients', name, 'client.crt');
+  try {
+    const { pem, certificate } = readCertificate(file);
+    return { [`replaced/${name}/${keyHashOf(certificate).slice(0, 16)}.crt`]: pem };
+  } catch {
+    // A missing or corrupted certificate must not prevent its replacement.
+    return {};
+  }
+}
+
+/** Returns the paths of a client's current and replaced certificates. */
+export function clientCertificates(directory: string, name: string): string[] {
+  const replaced = join(directory, 'replaced', name);
+  const earlier = existsSync(replaced) ? readdirSync(replaced).filter((file) => file.endsWith('.crt')) : [];
+  return [join(directory, 'clients', name, 'client.crt'), ...earlier.map((file) => join(replaced, file))].filter(existsSync);
 }
 
 /** Returns the settings of a client that has its files in `directory`. */
@@ -144,7 +164,7 @@ export function writeFiles(directory: string, files: Files): void {
 }
 
 /** Returns the names of the hosts or the clients that have certificates. */
-export function issuedNames(directory: string, kind: 'hosts' | 'clients'): string[] {
+export function issuedNames(directory: string, kind: 'hosts' | 'clients' | 'replaced'): string[] {
   if (!existsSync(join(directory, kind))) return [];
   return readdirSync(join(directory, kind), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())

@@ -1,6 +1,13 @@
 /** Creates keys and X.509 certificates. This is the only module that loads the X.509 library. */
 import 'reflect-metadata';
-import { X509Certificate as NodeCertificate, createPrivateKey, createPublicKey, generateKeyPairSync, webcrypto } from 'node:crypto';
+import {
+  X509Certificate as NodeCertificate,
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  webcrypto,
+} from 'node:crypto';
 import { isIP } from 'node:net';
 import {
   AuthorityKeyIdentifierExtension,
@@ -85,6 +92,13 @@ export function namesOf(cert: string): string[] {
 
 export function expiryOf(cert: string): Date {
   return new Date(new NodeCertificate(cert).validTo);
+}
+
+/** Returns the hash by which the access policy revokes a certificate. */
+export function keyHashOf({ publicKey }: NodeCertificate): string {
+  return createHash('sha256')
+    .update(publicKey.export({ type: 'spki', format: 'der' }))
+    .digest('hex');
 }
 
 interface Content {

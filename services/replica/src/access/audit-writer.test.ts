@@ -12,8 +12,7 @@ const principal = {
   address: '::1',
   isSuperuser: false,
   isAdmitted: true,
-  isRevoked: false,
-  isOpenerRemoved: false,
+  revoked: null,
   expiresAtMs: Infinity,
 };
 

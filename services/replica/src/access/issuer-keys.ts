@@ -9,11 +9,13 @@ import type { KeySet } from './saved-keys';
  * signed with an unknown key.
  */
 const LOAD_GAP_MS = 1_000;
+/** How long keys stay in use without a successful fetch. The issuer may have withdrawn a leaked key in the meantime. */
+export const KEYS_AGE_MAX_MS = 24 * 3_600_000;
 
-/** Caches one token issuer's signing keys. If a refresh fails, the previous keys stay in use, even across a restart. */
+/** Caches one token issuer's signing keys. If a refresh fails, the previous keys stay in use until they expire, even across a restart. */
 export class IssuerKeys {
   name: string | null;
-  /** Looks up the issuer's signing key for a token. Null until the keys have been loaded. */
+  /** Looks up the issuer's signing key for a token. Null until the keys have been loaded, and after they have expired. */
   keys: JWTVerifyGetKey | null = null;
   /** The error from the last attempt to load the keys, or null if that attempt succeeded. */
   problem: string | null = null;
@@ -23,6 +25,7 @@ export class IssuerKeys {
    */
   readonly initialized: Promise<void>;
   private loaded = '';
+  private fetchedAtMs = 0;
   /** The value of `loaded` when the keys were last saved to disk. */
   private written = '';
   private next: Promise<void> | null = null;
@@ -65,12 +68,23 @@ export class IssuerKeys {
       const keySet = await this.issuer.load();
       if (await this.use(keySet)) this.logger.log('info', 'loaded token issuer keys', { issuer: keySet.name, keys: keySet.keys.length });
       this.problem = null;
+      this.fetchedAtMs = Date.now();
       await this.save(keySet);
     } catch (error) {
       const { message: reason } = error as Error;
       if (reason !== this.problem) this.logger.log('warn', 'failed to load token issuer keys', { issuer: this.name, reason });
       this.problem = reason;
+      if (this.keys !== null && isExpired(this.fetchedAtMs)) this.expire();
     }
+  }
+
+  private expire(): void {
+    this.logger.log('error', 'the token issuer keys have expired, so tokens are refused until the keys can be loaded', {
+      issuer: this.name,
+    });
+    this.keys = null;
+    this.loaded = '';
+    this.onChanged();
   }
 
   /** Switches to the given key set. Returns false if that key set is already in use. */
@@ -88,11 +102,12 @@ export class IssuerKeys {
   /** Saves the keys to disk. A failed write is retried after the next load. */
   private async save(keySet: KeySet): Promise<void> {
     const { saved } = this.issuer;
-    if (saved === null || this.written === this.loaded) return;
+    if (saved === null) return;
     try {
-      await saved.write(keySet);
+      await (this.written === this.loaded ? saved.confirm() : saved.write(keySet));
       this.written = this.loaded;
     } catch (error) {
+      this.written = '';
       this.logger.log('warn', 'failed to save token issuer keys', { file: saved.file, reason: (error as Error).message });
     }
   }
@@ -107,10 +122,17 @@ export class IssuerKeys {
     try {
       const keySet = await saved.read();
       if (keySet === null) return;
+      if (isExpired(keySet.fetchedAtMs)) return this.expire();
+      this.fetchedAtMs = keySet.fetchedAtMs;
       await this.use(keySet);
       this.logger.log('warn', 'using saved token issuer keys until the issuer is reachable', { issuer: keySet.name, file: saved.file });
     } catch (error) {
       this.logger.log('warn', 'failed to read saved token issuer keys', { file: saved.file, reason: (error as Error).message });
     }
   }
+}
+
+/** A time in the future counts too, so that a corrected clock cannot keep keys in use for ever. */
+function isExpired(fetchedAtMs: number): boolean {
+  return Math.abs(Date.now() - fetchedAtMs) > KEYS_AGE_MAX_MS;
 }

@@ -10,6 +10,6 @@ test('saved keys are used only for the issuer URL that they came from', async ()
   const keySet = { name: 'https://a.example', keys: [{ kty: 'EC' }] };
   expect(await savedFor('https://a.example').read()).toBeNull();
   await savedFor('https://a.example').write(keySet);
-  expect(await savedFor('https://a.example').read()).toEqual(keySet);
+  expect(await savedFor('https://a.example').read()).toMatchObject(keySet);
   expect(await savedFor('https://b.example').read()).toBeNull();
 });

@@ -1,4 +1,4 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseKeySet } from '../configuration/access';
 
@@ -10,7 +10,7 @@ export interface KeySet {
 
 /**
  * Stores the public keys last fetched from a token issuer in the data directory, so that the replica can verify tokens if it restarts while
- * the issuer is unreachable.
+ * the issuer is unreachable. The file's modification time is that of the last fetch.
  */
 export class SavedKeys {
   readonly file: string;
@@ -25,7 +25,7 @@ export class SavedKeys {
   }
 
   /** Reads the saved keys. Returns null if no keys were saved for this issuer URL. Throws if the file is unreadable or corrupted. */
-  async read(): Promise<KeySet | null> {
+  async read(): Promise<(KeySet & { readonly fetchedAtMs: number }) | null> {
     let bytes: Buffer;
     try {
       bytes = await readFile(this.file);
@@ -35,7 +35,12 @@ export class SavedKeys {
     }
     const keys = parseKeySet(bytes);
     const { source, name } = JSON.parse(bytes.toString()) as Record<string, unknown>;
-    return source === this.source && typeof name === 'string' ? { name, keys } : null;
+    return source === this.source && typeof name === 'string' ? { name, keys, fetchedAtMs: (await stat(this.file)).mtimeMs } : null;
+  }
+
+  /** Records that the issuer still has the saved keys. */
+  async confirm(): Promise<void> {
+    await utimes(this.file, new Date(), new Date());
   }
 
   /** Replaces the file atomically. */

@@ -1,9 +1,12 @@
 import { writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { TokenClaims, Verdict } from '@grove/engine';
 import { isSafeSource, parseKeySet } from '../configuration/access';
 import { writeTempFiles } from '../testing/certificates.testkit';
 import { TestSigner } from '../testing/signer.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
+import { IssuerKeys, KEYS_AGE_MAX_MS } from './issuer-keys';
+import { SavedKeys } from './saved-keys';
 import { TokenVerifier } from './tokens';
 
 const signer = new TestSigner('https://login.example');
@@ -44,6 +47,40 @@ test('accepts a new key on first use, rejects a revoked key, and ignores an inva
   writeFileSync(files.file('keys'), '{"keys":');
   expect((await check(old)).type).toBe('unavailable');
   expect((await check(next.token({ email }))).type).toBe('valid');
+}, 20_000);
+
+test('the keys of an unreachable issuer expire, in memory and on disk, and return with the issuer', async () => {
+  let isReachable = true;
+  const keySet = { name: signer.issuer, keys: parseKeySet(Buffer.from(signer.keySet)) };
+  const issuer = {
+    name: signer.issuer,
+    refreshMs: 60_000,
+    saved: new SavedKeys(dirname(files.file('keys')), 'oidc', signer.issuer),
+    load: () => (isReachable ? Promise.resolve(keySet) : Promise.reject(new Error('unreachable'))),
+    identitiesOf: () => [],
+  };
+  const onChanged = jest.fn();
+  const start = async (): Promise<IssuerKeys> => {
+    const keys = new IssuerKeys(issuer, new SilentLogger(), onChanged);
+    keys.stop();
+    await keys.initialized;
+    return keys;
+  };
+  const running = await start();
+  isReachable = false;
+  expect((await start()).keys).not.toBeNull();
+  const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + KEYS_AGE_MAX_MS + 60_000);
+  try {
+    expect((await start()).keys).toBeNull();
+    onChanged.mockClear();
+    await running.refresh();
+    expect([running.keys, onChanged.mock.calls.length]).toEqual([null, 1]);
+    isReachable = true;
+    await running.refresh();
+    expect(running.keys).not.toBeNull();
+  } finally {
+    now.mockRestore();
+  }
 }, 20_000);
 
 test('accepts only public keys, fetched over HTTPS or from loopback', () => {

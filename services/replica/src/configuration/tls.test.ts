@@ -137,11 +137,19 @@ describe('client TLS', () => {
 
   test('only a certificate signed by the client CA yields an x509 identity', async () => {
     await listen([...clientTls, ...clientCa]);
-    expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
+    expect(await call(withCertificate(alice))).toEqual([
+      'ip:127.0.0.1',
+      'x509:CN=alice,O=Example Org,C=DE',
+      expect.stringMatching(/^key:/),
+    ]);
     expect(await call(credentials.createSsl(peers.cert))).toEqual(['ip:127.0.0.1']);
     expect(await call(withCertificate(untrustedCa.issue('C=DE,O=Example Org,CN=alice')))).toEqual(['ip:127.0.0.1']);
     // Connect again: the identities must be the same, even if the second connection resumes the TLS session.
-    expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
+    expect(await call(withCertificate(alice))).toEqual([
+      'ip:127.0.0.1',
+      'x509:CN=alice,O=Example Org,C=DE',
+      expect.stringMatching(/^key:/),
+    ]);
   });
 
   test('--client-tls-require rejects a missing or untrusted certificate', async () => {

@@ -1,7 +1,8 @@
-import { X509Certificate } from 'node:crypto';
+import { X509Certificate, createHash } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
+import { KEY_MARKER_PREFIX } from '@grove/tree';
 import { subjectOfLines } from '@grove/wire';
 import { javaSubject } from './java-subject';
 
@@ -10,13 +11,13 @@ import { javaSubject } from './java-subject';
  * subject is longer, the subject is not used as an identity.
  */
 const identityBytesMax = 1_024;
-/** Cache of certificate subjects by fingerprint. Parsing a certificate costs more than serving a read. */
+/** Cache of certificate identities by fingerprint. Parsing a certificate costs more than serving a read. */
 const subjects = new Map<string, readonly string[]>();
 const subjectsKept = 1_000;
 
 /**
  * Returns the caller's identities that are derived from the connection itself. These are the remote address and, if the client certificate
- * was verified, the certificate's subject and SPIFFE ID. On a TLS connection, call this function only after the handshake.
+ * was verified, the certificate's subject, key and SPIFFE ID. On a TLS connection, call this function only after the handshake.
  */
 export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
@@ -24,8 +25,7 @@ export function callerOf(socket: Socket): Caller {
   if (address !== null) identities.push(`ip:${address}`);
   if (socket instanceof TLSSocket && socket.authorized) {
     const certificate = socket.getPeerCertificate();
-    const spellings = certificate.raw === undefined ? [] : subjectFormats(certificate.fingerprint256, certificate.raw);
-    for (const subject of spellings) identities.push(`x509:${subject}`);
+    if (certificate.raw !== undefined) identities.push(...certificateIdentities(certificate.fingerprint256, certificate.raw));
     const spiffeId = spiffeIdOf(certificate.subjectaltname ?? '');
     if (spiffeId !== null) identities.push(spiffeId);
   }
@@ -65,21 +65,22 @@ export function formatRemoteAddress(socket: Socket): string {
 }
 
 /**
- * Returns the certificate subject in OpenSSL's format, and also in Java's format if the two differ. ACLs and policy rules can use either
- * format.
+ * Returns the certificate's subject and its key marker. The subject is in OpenSSL's format, and also in Java's format if the two differ. ACLs
+ * and policy rules can use either format.
  */
-function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
-  let spellings = subjects.get(fingerprint);
-  if (spellings === undefined) {
+function certificateIdentities(fingerprint: string, raw: Buffer): readonly string[] {
+  let identities = subjects.get(fingerprint);
+  if (identities === undefined) {
     if (subjects.size >= subjectsKept) subjects.clear();
+    const certificate = new X509Certificate(raw);
     // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
-    const subject = (new X509Certificate(raw).subject as string | undefined) ?? '';
-    spellings = [...new Set([distinguishedName(subject), javaSubject(raw)])].filter(
-      (name): name is string => name !== null && Buffer.byteLength(`x509:${name}`) <= identityBytesMax,
-    );
-    subjects.set(fingerprint, spellings);
+    const subject = (certificate.subject as string | undefined) ?? '';
+    const names = [...new Set([distinguishedName(subject), javaSubject(raw)])].flatMap((name) => (name === null ? [] : `x509:${name}`));
+    const key = createHash('sha256').update(certificate.publicKey.export({ type: 'spki', format: 'der' }));
+    identities = [...names.filter((name) => Buffer.byteLength(name) <= identityBytesMax), KEY_MARKER_PREFIX + key.digest('hex')];
+    subjects.set(fingerprint, identities);
   }
-  return spellings;
+  return identities;
 }
 
 /**

@@ -40,7 +40,7 @@ withOpenssl.each([
     key: readFileSync(file('client.key')),
   });
   try {
-    expect(callerOf(await accepted).identities).toEqual(['ip:127.0.0.1', ...subjects, 'spiffe://td/a']);
+    expect(callerOf(await accepted).identities).toEqual(['ip:127.0.0.1', ...subjects, expect.stringMatching(/^key:/), 'spiffe://td/a']);
   } finally {
     client.destroy();
     acceptor.stopListening();

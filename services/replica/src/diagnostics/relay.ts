@@ -19,7 +19,7 @@ const TRANSFER_TIMEOUT_MS = 8_000;
 export const CALLS_PER_MEMBER_MAX = 16;
 /** Maximum size of a relayed request, which consists mostly of credentials. */
 export const REQUEST_BYTES_MAX = 256 * 1024;
-const CONNECTION_IDENTITY = /^(?:ip|x509|spiffe):/;
+const CONNECTION_IDENTITY = /^(?:ip|x509|spiffe|key):/;
 const EMPTY = new Uint8Array(0);
 
 export interface RelayDeps {

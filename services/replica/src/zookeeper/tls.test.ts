@@ -49,7 +49,12 @@ afterEach(async () => {
 afterAll(() => files.remove());
 
 test.each([
-  ['a trusted certificate authenticates its subject', authority, 'O=Example,CN=alice', ['ip:127.0.0.1', 'x509:CN=alice,O=Example']],
+  [
+    'a trusted certificate authenticates its subject',
+    authority,
+    'O=Example,CN=alice',
+    ['ip:127.0.0.1', 'x509:CN=alice,O=Example', expect.stringMatching(/^key:/) as string],
+  ],
   ['an untrusted certificate is accepted without an identity', untrustedCa, 'CN=mallory', ['ip:127.0.0.1']],
   ['a certificate is optional', authority, null, ['ip:127.0.0.1']],
 ])('over TLS %s', async (_name, issuer, subject, identities) => {

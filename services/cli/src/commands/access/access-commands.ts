@@ -57,7 +57,7 @@ Examples:
   grove --auth digest:super:SECRET access init group:platform --closed`;
 
 const applyHelp = `
-The file uses the format that "grove access show --json" prints. Users are not changed.
+The file uses the format that "grove access show --json" prints. Users and revoked certificates are not changed.
 
   {"anonymous": false,
    "roles": [{"name": "admin", "members": ["user:alice"]}],
@@ -115,8 +115,9 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(user, 'add <name>', 'create a user', addUser)
     .option(...passwordFile)
     .option('--sasl', SASL);
-  add(user, 'password <name>', "change a user's password; existing sessions stay connected", setPassword)
+  add(user, 'password <name>', "change a user's password, and end the user's sessions and streams", setPassword)
     .option(...passwordFile)
+    .option('--keep-sessions', 'keep the sessions and streams that used the old password, for a planned rotation')
     .option('--sasl', SASL)
     .option('--no-sasl', 'disable SASL authentication for the user');
   add(user, 'remove <name>', "delete a user, remove the user from all roles and rules, and disconnect the user's sessions", removeUser);

@@ -76,7 +76,7 @@ export async function showPolicy(context: Context): Promise<void> {
 
 export async function applyPolicy(context: Context, file: string): Promise<void> {
   const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
-  const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [] } : value);
+  const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [], revoked: undefined } : value);
   if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
   const listed = userNamesIn(value, file);
   let absent: readonly string[] = [];
@@ -115,6 +115,8 @@ export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<vo
 
 export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
   if (force !== true)
-    throw usageError('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
+    throw usageError(
+      'this deletes all users, roles, rules and certificate revocations, leaving only znode ACLs in effect; add --force to confirm',
+    );
   await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
 }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser } from '@grove/client';
+import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser, type GroveClient } from '@grove/client';
 import { bytesOfFile, type Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
@@ -48,18 +48,27 @@ export function addUser(context: Context, name: string, options: PasswordOptions
   );
 }
 
-export async function setPassword(context: Context, name: string, options: PasswordOptions): Promise<void> {
-  await withPassword(context, name, options, (password) =>
+export function setPassword(context: Context, name: string, options: PasswordOptions & { readonly keepSessions?: boolean }): Promise<void> {
+  return withPassword(context, name, options, (password) =>
     withPolicy(context, async (client) => {
       const hadSasl = userOf((await readPolicy(client)).policy, name).sasl !== undefined;
       const user = await newUser(name, password, { sasl: options.sasl ?? hadSasl });
-      await changePolicy(client, (policy) => {
-        const before = userOf(policy, name);
-        return { ...policy, users: policy.users.map((each) => (each === before ? { ...user, id: before.id } : each)) };
-      });
+      await changeUser(client, name, ({ id }) => (options.keepSessions === true ? { ...user, id } : user));
     }),
   );
-  context.terminal.note(`Sessions that used the old password stay open. If it has leaked, run \`grove session close --user ${name}\``);
+}
+
+/** Replaces a user of the policy. A new ID ends all of the user's logins, which may include the client's own. */
+export async function changeUser(client: GroveClient, name: string, change: (user: AccessUser) => AccessUser): Promise<void> {
+  const isOwn = (await client.whoAmI()).some((identity) => identity.scheme === 'user' && identity.id === name);
+  try {
+    await changePolicy(client, (policy) => {
+      const before = userOf(policy, name);
+      return { ...policy, users: policy.users.map((each) => (each === before ? change(before) : each)) };
+    });
+  } catch (error) {
+    if (!isOwn || client.state !== 'AUTH_FAILED') throw error;
+  }
 }
 
 export function removeUser(context: Context, name: string): Promise<void> {

@@ -75,7 +75,7 @@ about one session timeout, until none of its locks is valid. Then they are delet
 SESSIONEXPIRED. Ctrl-C ends only the wait. To find session IDs, use \`grove sessions\` or \`grove holders\`.
 
 With --user, all sessions of that user are closed. For a user with a password, its watch streams end too.
-Clients that still have a valid credential log in again, so change a leaked password first.
+Clients that still have a valid credential log in again, so change a leaked password instead.
 
 Warning for --force: ${FENCING_WARNING}
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ErrorCode, changePolicy } from '@grove/client';
+import { ErrorCode, readPolicy } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { withoutChroot } from '../../client/chroot';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
@@ -9,6 +9,7 @@ import { policyUserOf, sessionsOfUser } from '../../diagnostics/sessions-of-user
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import { FENCING_WARNING } from '../../output/help-constants';
+import { changeUser } from '../access/access-users';
 import { everySession } from './sessions';
 
 /** Closes another client's session, or all sessions of a user. */
@@ -49,19 +50,12 @@ async function closeSessionsOf(context: Context, user: string, force: boolean): 
  * Returns false if there is no such user.
  */
 async function revokeLogins(client: GroveClient, name: string): Promise<boolean> {
-  const id = randomBytes(8).toString('hex');
-  const isOwn = (await client.whoAmI()).some((identity) => identity.scheme === 'user' && identity.id === name);
-  const noSuchUser = new Error();
   try {
-    await changePolicy(client, (policy) => {
-      if (!policy.users.some((user) => user.name === name)) throw noSuchUser;
-      return { ...policy, users: policy.users.map((user) => (user.name === name ? { ...user, id } : user)) };
-    });
-    return true;
+    if (!(await readPolicy(client)).policy.users.some((user) => user.name === name)) return false;
   } catch (error) {
-    if (error === noSuchUser || hasCode(error, ErrorCode.NONODE)) return false;
-    // The change also ends the login that has made it.
-    if (isOwn && client.state === 'AUTH_FAILED') return true;
+    if (hasCode(error, ErrorCode.NONODE)) return false;
     throw error;
   }
+  await changeUser(client, name, (user) => ({ ...user, id: randomBytes(8).toString('hex') }));
+  return true;
 }

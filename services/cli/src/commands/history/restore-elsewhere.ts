@@ -1,8 +1,11 @@
-import type { Acl, GroveClient, HistoryMoment, RestoreResult, RestoreStep } from '@grove/client';
+import { isDeepStrictEqual } from 'node:util';
+import { ErrorCode } from '@grove/client';
+import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, RestoreResult, RestoreStep } from '@grove/client';
 import {
   Planner,
   absolutePath,
   copyOf,
+  inParallel,
   missingAncestors,
   planAll,
   planningBatches,
@@ -16,7 +19,9 @@ import { isReservedIn } from '../../client/chroot';
 import type { Context } from '../../client/context';
 import { createChroot } from '../../client/missing-chroot';
 import { clusterOf, rethrowForUser } from '../../client/subtree-cluster';
-import { CliError } from '../../errors/cli-error';
+import { CliError, hasCode } from '../../errors/cli-error';
+
+const READS_AT_A_TIME = 128;
 
 /** What a restore will do, and the function that does it. */
 export interface RestorePlan {
@@ -47,6 +52,12 @@ export async function planElsewhere(
   if (masked !== undefined) {
     throw new CliError(
       `${masked.path} had a digest ACL, and the history never returns password hashes; specify the ACL of the copy with --acl`,
+    );
+  }
+  const changed = options.acl === null ? await findChangedAcl(context, client, root, past) : undefined;
+  if (changed !== undefined) {
+    throw new CliError(
+      `the ACL of ${changed} has changed since that moment, so a copy could reveal its data; specify the ACL of the copy with --acl`,
     );
   }
   const cluster = await clusterOf(context, client);
@@ -87,4 +98,34 @@ export async function planElsewhere(
     return resultOf(done);
   };
   return { preview: resultOf(stepsOf(steps)), run: (onProgress) => write(onProgress).catch(rethrowForUser) };
+}
+
+/** Returns the path of a copied znode whose present ACL, or last ACL before its deletion, differs from its past one. */
+async function findChangedAcl(
+  context: Context,
+  client: GroveClient,
+  root: string,
+  past: { readonly nodes: readonly HistoricalZnode[]; readonly at: { readonly zxid: number } },
+): Promise<string | undefined> {
+  const copied = past.nodes.filter(({ path, stat }) => stat !== null && stat.kind !== 'ephemeral' && !isReservedIn(context, path));
+  const deleted = new Map<string, HistoricalZnode>();
+  const changed: string[] = [];
+  await client.sync();
+  await inParallel(copied, READS_AT_A_TIME, async (node) => {
+    const now = await client.getAcl(node.path).catch((error: unknown) => {
+      if (!hasCode(error, ErrorCode.NONODE)) throw error;
+    });
+    if (now?.stat.czxid !== node.stat?.czxid) deleted.set(node.path, node);
+    if (now !== undefined && !isDeepStrictEqual(now.acl, node.acl)) changed.push(node.path);
+  });
+  if (changed.length > 0 || deleted.size === 0) return changed.sort()[0];
+  const changes = client.history.changes(root, { recursive: past.nodes.length > 1, since: past.at.zxid, withData: false });
+  for await (const { type, path, before } of changes) {
+    const node = deleted.get(path);
+    if (type !== 'deleted' || node === undefined || before?.stat?.czxid !== node.stat?.czxid) continue;
+    if (!isDeepStrictEqual(before?.acl, node.acl)) return path;
+    deleted.delete(path);
+    if (deleted.size === 0) break;
+  }
+  return undefined;
 }

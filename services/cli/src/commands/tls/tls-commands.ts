@@ -6,28 +6,40 @@ const initTls = lazily(async () => (await import('./tls.js')).initTls);
 const issueHosts = lazily(async () => (await import('./tls.js')).issueHosts);
 const issueClients = lazily(async () => (await import('./tls.js')).issueClients);
 const renewTls = lazily(async () => (await import('./tls.js')).renewTls);
+const revokeCertificates = lazily(async () => (await import('./revocation.js')).revokeCertificates);
+const listCertificates = lazily(async () => (await import('./revocation.js')).listCertificates);
 
 const tlsHelp = `
-These commands only write files; they do not contact a cluster. The directory holds:
+Only revoke and list contact the cluster, as a superuser. The directory holds:
   ca/             the CAs for peers and for clients, valid for ten years; keep them secret and off the hosts
   hosts/HOST/     the certificates and keys of one replica, and its settings in grove.env
   clients/NAME/   the certificate and key of the identity x509:CN=NAME
+  replaced/NAME/  the client certificates that --force has replaced, so that they can be revoked
 
 Examples:
   grove tls init host1 host2 host3 --name grove.example.com
   grove tls client billing-app
-  grove tls renew`;
+  grove tls renew
+  grove tls revoke billing-app`;
+
+const revokeHelp = `
+A name selects all certificates that were issued to this client, including replaced ones. A revocation applies to the
+key, so it covers renewed certificates too. To give the client a new key, run "grove tls client NAME --force".`;
 
 const DAYS = 365;
-const FORCE = ['--force', 'replace existing certificates and keys; the old ones stay valid until they expire'] as const;
+const DIR = ['--dir <dir>', 'directory of the CAs and certificates', 'grove-tls'] as const;
+const FORCE = ['--force', 'replace existing certificates and keys; the old ones stay valid until they expire or are revoked'] as const;
 
 export function addTlsCommands(parent: Command, toAction: ToAction): void {
-  const tls = parent.command('tls').description('create and renew certificates for replicas and clients').addHelpText('after', tlsHelp);
+  const tls = parent
+    .command('tls')
+    .description('create, renew and revoke certificates for replicas and clients')
+    .addHelpText('after', tlsHelp);
   const add = (form: string, description: string, handler: Handler, days?: number): Command =>
     tls
       .command(form)
       .description(description)
-      .option('--dir <dir>', 'directory of the CAs and certificates', 'grove-tls')
+      .option(...DIR)
       .option(
         '--days <days>',
         `lifetime of the certificates${days === undefined ? ' (default: as before)' : ''}`,
@@ -56,4 +68,15 @@ export function addTlsCommands(parent: Command, toAction: ToAction): void {
   ).option(...FORCE);
   add('client <name...>', 'issue client certificates', issueClients, DAYS).option(...FORCE);
   add('renew [name...]', 'renew the certificates of these hosts and clients (default: all), keeping their keys and names', renewTls);
+  tls
+    .command('revoke <name-or-file...>')
+    .description('revoke client certificates in the cluster, and end their sessions and streams')
+    .option(...DIR)
+    .addHelpText('after', revokeHelp)
+    .action(toAction(revokeCertificates));
+  tls
+    .command('list')
+    .description("list the directory's certificates and the cluster's revocations")
+    .option(...DIR)
+    .action(toAction(listCertificates));
 }

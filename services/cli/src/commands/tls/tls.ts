@@ -17,6 +17,7 @@ import {
   issuedNames,
   readAuthorities,
   renewedFiles,
+  replacedFiles,
   replicaSettings,
   settingsText,
   writeFiles,
@@ -78,7 +79,10 @@ export async function issueClients(context: Context, words: readonly string[], o
   requireNew('clients', names, options);
   const files: Files = {};
   for (const name of names) Object.assign(files, await clientFiles(authorities, name, days));
-  writeFiles(dir, files);
+  const replaced = Object.fromEntries(names.flatMap((name) => Object.entries(replacedFiles(dir, name))));
+  writeFiles(dir, { ...replaced, ...files });
+  for (const name of Object.keys(replaced))
+    context.terminal.note(`To withdraw the replaced certificate, run \`${commandLine(['grove', 'tls', 'revoke', join(dir, name)])}\`.`);
   const clients = names.map((name) => [name, clientSettings(resolve(dir, 'clients', name))] as const);
   if (context.output === 'json') return printJson(context, dir, files, { clients: Object.fromEntries(clients) });
   context.terminal.out(clients.map(([name, settings]) => `# For x509:CN=${name}:\n${settingsText(settings, 'export ')}`).join('\n'));
