@@ -361,6 +361,11 @@ export interface EngineApi extends PeerEvents {
   /** The initial members that must still start before this replica bootstraps a new cluster. Empty in every other state. */
   readonly missingInitialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string }[];
   start(done: (error: Error | null) => void): void;
+  /**
+   * Permits this replica to bootstrap a new cluster, as soon as all initial members have reported empty data directories. The permission
+   * ends with the process. `members` replaces the configured ones, and overrides `joinsOnly`. Returns the reason for a refusal, or null.
+   */
+  initialize(members?: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[]): string | null;
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The

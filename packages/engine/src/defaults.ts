@@ -13,7 +13,8 @@ import type { EngineOptions } from './options';
 /** Production defaults for all options except those that identify the replica and its peers. */
 export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembers'> = {
   joinsOnly: false,
-  mayFormAlone: false,
+  form: false,
+  startsClosed: false,
   featureLevel: FEATURE_LEVEL_NEWEST,
   featureLevelMin: FEATURE_LEVEL_MIN,
   clusterName: 'grove',

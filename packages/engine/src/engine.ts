@@ -49,7 +49,6 @@ import { UpgradeGate, storedLevel } from './startup/upgrade-gate';
 const HANDOVER_MS_MAX = 1000;
 const HANDOVER_POLL_MS = 10;
 
-const FORM_IGNORED = '--form is ignored: ';
 const NOT_JOINED = 'this replica has not joined a cluster yet';
 const BELOW_LEVEL = 'this replica has not caught up with its cluster yet';
 const SHUTTING_DOWN = 'this replica is shutting down';
@@ -108,15 +107,6 @@ export class Engine implements EngineApi {
       }
       this.recovered = recovered;
       this.notifyImportListeners();
-      const { initialMembers, mayFormAlone } = this.options;
-      if (mayFormAlone && recovered.config !== null)
-        this.ports.host.log('warn', `${FORM_IGNORED}the data directory already belongs to a cluster. Remove the option`);
-      else if (mayFormAlone && initialMembers.length > 1) {
-        this.ports.host.log(
-          'warn',
-          `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`,
-        );
-      }
       const { config } = recovered;
       if (config === null) this.bootstrapOrJoin(recovered);
       else if ((storedLevel(recovered) ?? Infinity) >= this.options.featureLevelMin) this.join(recovered, config);
@@ -133,7 +123,7 @@ export class Engine implements EngineApi {
     this.bootstrap = new Bootstrap(
       this.options,
       recovered.incarnation,
-      recovered.mayBootstrap && !this.options.joinsOnly,
+      recovered.mayBootstrap,
       clock,
       transport,
       host,
@@ -478,6 +468,11 @@ export class Engine implements EngineApi {
 
   get hasFoundCluster(): boolean {
     return this.bootstrap?.hasFoundCluster ?? false;
+  }
+
+  initialize(members?: EngineOptions['initialMembers']): string | null {
+    if (this.bootstrap !== null) return this.bootstrap.initialize(members);
+    return this.recovered === null ? 'this replica is still starting; try again' : 'this replica already belongs to a cluster';
   }
 
   get missingInitialMembers(): EngineOptions['initialMembers'] {

@@ -7,11 +7,10 @@ export interface EngineOptions {
   readonly initialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[];
   /** If true, a replica with an empty data directory waits to join an existing cluster and never bootstraps a new one. */
   readonly joinsOnly: boolean;
-  /**
-   * If true, a replica with an empty data directory that is the only initial member bootstraps immediately, instead of first waiting to be
-   * contacted by an existing cluster.
-   */
-  readonly mayFormAlone: boolean;
+  /** If true, a replica with an empty data directory bootstraps a new cluster without waiting for `initialize`. */
+  readonly form: boolean;
+  /** If true, a new cluster has a closed access policy from its first entry. */
+  readonly startsClosed: boolean;
   /** If true, the members are the pods of a StatefulSet, so log messages do not advise changing the membership manually. */
   readonly isPod?: boolean;
   /** The stored peer addresses that `--previous-members` lists, so that log messages do not advise that option again. */

@@ -72,6 +72,8 @@ export interface Block {
   readonly level?: number;
   /** The 16 bytes of the ID that the cluster takes unless it already has one. Present only in 'level' blocks, from level 4 on. */
   readonly clusterId?: Uint8Array;
+  /** Present only in the first 'level' block of a cluster that starts with a closed access policy. */
+  readonly isClosed?: true;
 }
 
 /** A position in the log, always at the end of a block. */

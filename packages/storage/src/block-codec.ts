@@ -103,19 +103,20 @@ function sealBody(prev: LogPosition, term: number, type: BlockType, count: numbe
 
 /**
  * Encodes the body of a log block that raises the cluster's feature level. The body is the level as 4 bytes, little-endian, optionally
- * followed by the 16 bytes of a cluster ID.
+ * followed by the 16 bytes of a cluster ID. In the first block of a closed cluster, one byte with the value 1 follows that ID.
  */
-export function encodeLevel(level: number, clusterId: Uint8Array = new Uint8Array(0)): Uint8Array {
-  const body = new Uint8Array(LEVEL_BYTES + clusterId.length);
+export function encodeLevel(level: number, clusterId: Uint8Array = new Uint8Array(0), isClosed = false): Uint8Array {
+  const body = Uint8Array.of(0, 0, 0, 0, ...clusterId, ...(isClosed ? [1] : []));
   viewOf(body).setUint32(0, level, true);
-  body.set(clusterId, LEVEL_BYTES);
   return body;
 }
 
-function decodeLevel(body: Uint8Array): Pick<Block, 'level' | 'clusterId'> | null {
-  if (body.length !== LEVEL_BYTES && body.length !== LEVEL_BYTES + CLUSTER_ID_BYTES) return null;
+function decodeLevel(body: Uint8Array): Pick<Block, 'level' | 'clusterId' | 'isClosed'> | null {
+  const idEnd = LEVEL_BYTES + CLUSTER_ID_BYTES;
+  const isClosed = body.length === idEnd + 1 && body[idEnd] === 1;
+  if (body.length !== LEVEL_BYTES && body.length !== idEnd && !isClosed) return null;
   const level = viewOf(body).getUint32(0, true);
-  return body.length === LEVEL_BYTES ? { level } : { level, clusterId: body.subarray(LEVEL_BYTES) };
+  return body.length === LEVEL_BYTES ? { level } : { level, clusterId: body.subarray(LEVEL_BYTES, idEnd), ...(isClosed && { isClosed }) };
 }
 
 /** Returns the previous block's chained checksum, as recorded in the header of `block`. Does not verify the block. */

@@ -268,11 +268,18 @@ export class Tree {
     this.state.checkpoint();
   }
 
-  /** Raises the feature level to `level` if the current level is lower. From level 4 on, a cluster without an ID takes `clusterId`. */
-  applyLevel(zxid: number, level: number, clusterId = ''): void {
+  /**
+   * Raises the feature level to `level` if the current level is lower. From level 4 on, a cluster without an ID takes `clusterId`.
+   * `isClosed` is set only in a cluster's first entry, and creates an access policy that admits nobody but the configured superuser.
+   */
+  applyLevel(zxid: number, level: number, clusterId = '', isClosed = false): void {
     this.advanceZxid(zxid);
     this.state.raiseFeatureLevel(level);
     if (this.state.clusterId === '') this.setClusterId(clusterId);
+    if (isClosed) {
+      this.commands.begin(zxid, this.state.timeMs);
+      this.commands.creation.createClosedPolicy();
+    }
     this.state.checkpoint();
   }
 

@@ -28,6 +28,7 @@ export function engineOptionsOf(plan: SimulationPlan, id: number, members: Engin
     preferredLeaders: plan.preferredLeaders,
     superuserX509: SUPERUSER.slice(5),
     initialMembers: members,
+    form: true,
     sessionTimeoutMsMin: SESSION_TIMEOUT_MS_MIN,
     // The reaper's entries would keep the log from being idle during a lull.
     reapIntervalMs: plan.idlePeriod === null ? REAP_INTERVAL_MS : defaultEngineOptions.reapIntervalMs,

@@ -95,6 +95,6 @@ export class BackedUpCluster {
   private options(id: number): EngineOptions {
     const members = this.ids.map((each) => ({ id: each, peerAddress: `r${each}:7420`, clientAddress: `r${each}:7410` }));
     // The reaper's entries would keep the cluster from being quiet.
-    return { ...engineOptionsOf(this.plan, id, members), reapIntervalMs: 60_000, mayFormAlone: true };
+    return { ...engineOptionsOf(this.plan, id, members), reapIntervalMs: 60_000 };
   }
 }

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '@grove/raft';
 import { encodeConfig } from '@grove/storage';
+import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import { defaultEngineOptions } from '../defaults';
 import { TestClient, create } from '../testing/test-client';
@@ -18,7 +19,7 @@ function formation(replica: number, named: readonly number[]) {
   const formed: ClusterConfig[] = [];
   const peers: ReadonlyMap<number, string>[] = [];
   const bootstrap = new Bootstrap(
-    { ...defaultEngineOptions, replica, initialMembers: named.map((id) => member(id)) },
+    { ...defaultEngineOptions, form: true, replica, initialMembers: named.map((id) => member(id)) },
     `new-${replica}`,
     true,
     { nowMs: () => 0, wallMs: () => 0, setTimer: () => null, clearTimer: () => undefined, defer: () => undefined },
@@ -93,31 +94,83 @@ test('ignores member addresses from an older membership version', () => {
   expect(peers.at(-1)?.get(2)).toBe('again:7420');
 });
 
-test('a sole initial member bootstraps automatically after listening for an existing cluster', () => {
-  const cluster = new TestCluster(1, { mayFormAlone: false });
+const SECURE = { form: false, startsClosed: true, superuserX509: 'CN=admin' };
+const lineages = ({ replicas }: TestCluster): unknown[] => replicas.map(({ engine }) => engine?.lineage ?? null).filter(Boolean);
+
+test.each([1, 3])('%i empty replicas wait for one initialization, and wait again after all data is lost', (count) => {
+  const cluster = new TestCluster(count, { form: false });
   cluster.start();
-  cluster.clock.run(2_900);
-  expect(cluster.replica(1).engine?.status().config.members).toEqual([]);
+  cluster.clock.run(60_000);
+  expect(lineages(cluster)).toEqual([]);
+  expect(cluster.replica(1).logLines.join()).toMatch(/`grove init`.*grove-replica recover/);
+  expect(cluster.replica(count).engine?.initialize()).toBeNull();
   cluster.untilReady();
   expect(new TestClient(cluster).open(1).do(create('/a')).code).toBe(0);
-  // A replica that already has data starts without waiting.
-  cluster.replica(1).crash();
-  cluster.replica(1).start();
-  cluster.clock.run(1_000);
-  expect(cluster.replica(1).engine?.status().ready).toBe(true);
+  expect(cluster.replica(1).engine?.initialize()).toMatch(/already belongs/);
   cluster.assertHealthy();
+
+  for (const replica of cluster.replicas) replica.crash();
+  for (const replica of [...cluster.replicas]) cluster.replaced(replica).start();
+  cluster.clock.run(60_000);
+  expect(lineages(cluster)).toEqual([]);
 });
 
-test('--form is ignored with a warning if data exists or other members are listed', () => {
+test('replicas that lost their data refuse an initialization while a peer has data', () => {
+  const cluster = new TestCluster(3, { form: false });
+  cluster.start();
+  cluster.clock.run(1_000);
+  cluster.replica(1).engine?.initialize();
+  cluster.untilReady();
+  for (const id of [1, 2]) {
+    cluster.replica(id).crash();
+    cluster.replaced(cluster.replica(id)).start();
+  }
+  cluster.clock.run(1_000);
+  expect(cluster.replica(1).engine?.initialize()).toMatch(/has found one/);
+});
+
+test.each([
+  [{ joinsOnly: true }, /--join/],
+  [{ joinsOnly: true, isPod: true }, /StatefulSet/],
+  [{ startsClosed: true }, /needs a superuser/],
+])('replicas with %j refuse an initialization', (options, reason) => {
+  const cluster = new TestCluster(3, { form: false, ...options });
+  cluster.start();
+  cluster.clock.run(1_000);
+  expect(cluster.replica(1).engine?.initialize()).toMatch(reason);
+  cluster.clock.run(10_000);
+  expect(lineages(cluster)).toEqual([]);
+});
+
+test('a closed cluster is never open, whenever all replicas crash during its initialization', () => {
+  for (let crashAtMs = 0; crashAtMs < 400; crashAtMs += crashAtMs < 16 ? 1 : 24) {
+    const cluster = new TestCluster(3, SECURE);
+    cluster.start();
+    cluster.clock.run(200);
+    expect(cluster.replica(1).engine?.initialize()).toBeNull();
+    cluster.clock.run(crashAtMs);
+    for (const replica of cluster.replicas) replica.crash();
+    cluster.start();
+    cluster.clock.run(200);
+    cluster.replica(2).engine?.initialize();
+    cluster.untilReady();
+    const states = cluster.replicas.map(({ engine }) => [engine?.status().featureLevel, (engine?.policyZxid ?? 0) > 0]);
+    expect({ crashAtMs, states }).toEqual({ crashAtMs, states: Array(3).fill([FEATURE_LEVEL_NEWEST, true]) });
+    cluster.assertHealthy();
+  }
+});
+
+test('an existing open cluster stays open when its replicas get TLS', () => {
   const cluster = new TestCluster(3);
   cluster.start();
   cluster.untilReady();
-  cluster.replica(2).crash();
-  cluster.replica(2).start();
+  for (const replica of cluster.replicas) {
+    replica.crash();
+    replica.overrides = SECURE;
+  }
+  cluster.start();
   cluster.untilReady();
-  const ignored = cluster.replica(2).logLines.filter((line) => line.includes('--form is ignored'));
-  expect(ignored.map((line) => line.includes('already belongs to a cluster'))).toEqual([false, true]);
-  cluster.assertHealthy();
+  expect(new TestClient(cluster).open(1).do(create('/a')).code).toBe(0);
 });
 
 test('a peer with other initial members is logged once, and the wait for the missing ones ever more rarely', () => {
@@ -130,19 +183,6 @@ test('a peer with other initial members is logged once, and the wait for the mis
   const linesWith = (text: string): string[] => first.logLines.filter((line) => line.includes(text));
   expect(linesWith('a different --members')).toEqual([expect.stringContaining('at elsewhere:7420, but this replica lists it at r2:7420')]);
   expect(linesWith('peers not seen yet: 3')).toHaveLength(4);
-});
-
-test('if all members of a new cluster have --join, they say so, and the cluster forms after a restart without it', () => {
-  const testCluster = new TestCluster(3, { joinsOnly: true });
-  testCluster.start();
-  testCluster.clock.run(6_000);
-  for (const replica of testCluster.replicas) {
-    expect(replica.logLines.join('\n')).toContain('no replica in --members has data, and --join');
-    replica.crash();
-    replica.overrides = { joinsOnly: false };
-    replica.start();
-  }
-  testCluster.untilReady();
 });
 
 test.each([

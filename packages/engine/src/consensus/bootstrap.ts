@@ -13,18 +13,15 @@ const PROBE_INTERVAL_MS = 50;
 /** A replica without a cluster logs the peers that it is waiting for. The interval doubles, so that the cause does not scroll away. */
 const LOG_INTERVAL_MS_MIN = 5_000;
 const LOG_INTERVAL_MS_MAX = 5 * 60_000;
-/**
- * How long a replica that is the only initial member waits before it bootstraps a cluster. The replica may have lost its data and belong to
- * a cluster that has since grown, but it knows no peer to probe. The wait gives such a cluster time to contact the replica: the leader
- * connects within a second and then sends the membership every 500 ms.
- */
-const SOLE_MEMBER_WAIT_MS = 3_000;
+const NEEDS_INIT =
+  'for a new cluster, start every replica in --members with that same list, and run `grove init`. If the cluster existed and its data is lost, recover it instead: see `grove-replica recover --help`';
 
 /**
  * Bootstraps or joins a cluster for a replica with an empty data directory.
  *
- * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows the incarnation
- * (data directory ID) of every other member, and no existing data can be overlooked.
+ * Empty directories may mean lost data, so a replica bootstraps only if `initialize` or `--form` permits it, and only after ALL initial
+ * members have reported empty data directories. It then knows the incarnation (data directory ID) of every member, and no existing data can
+ * be overlooked. The other members join when they find their incarnations in its reply to a probe.
  *
  * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. The replica must not
  * resume as a voter, because it has lost the votes and acknowledgements that were stored in its old data directory.
@@ -44,7 +41,8 @@ export class Bootstrap {
   private version = 0;
   /** The voters of that membership. */
   private voters: readonly Member[] = [];
-  private startedMs = 0;
+  private initialMembers = this.options.initialMembers;
+  private isPermitted = this.options.form && !this.options.joinsOnly;
   private lastLoggedMs = 0;
   private logIntervalMs = LOG_INTERVAL_MS_MIN;
   /** The peers whose settings have been reported as different. */
@@ -53,9 +51,7 @@ export class Bootstrap {
   constructor(
     private readonly options: EngineOptions,
     private readonly incarnation: string,
-    /**
-     * False if this replica may only join an existing cluster. That is the case if it was a member before or knows that a cluster exists.
-     */
+    /** False if this replica was a member before, or knows that a cluster exists. */
     private mayBootstrap: boolean,
     private readonly clock: Clock,
     private readonly transport: PeerTransport,
@@ -68,8 +64,7 @@ export class Bootstrap {
   ) {}
 
   begin(): void {
-    this.startedMs = this.clock.nowMs();
-    this.lastLoggedMs = this.startedMs;
+    this.lastLoggedMs = this.clock.nowMs();
     const self = this.options.initialMembers.find((member) => member.id === this.options.replica);
     this.recordMember({
       id: this.options.replica,
@@ -79,28 +74,46 @@ export class Bootstrap {
       clientAddress: self?.clientAddress ?? '',
     });
     for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
-    if (this.mayBootstrap && this.isSole && !this.options.mayFormAlone) {
-      this.host.log(
-        'info',
-        `this replica will bootstrap a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`,
-      );
-    }
+    if (this.awaitsInit) this.host.log('info', `the data directory is empty, so this replica waits to join a cluster; ${NEEDS_INIT}`);
     this.connect();
     if (!this.finished) this.sendProbes();
   }
 
-  /** True if an existing cluster has replied, so this replica waits to be admitted instead of bootstrapping. */
+  /** See `EngineApi.initialize`. */
+  initialize(members?: EngineOptions['initialMembers']): string | null {
+    const { isPod = false, joinsOnly, startsClosed, superuserDigest, superuserX509 } = this.options;
+    if (this.finished || !this.mayBootstrap)
+      return 'this replica has been a member of a cluster, or has found one; to start a new cluster, restart all replicas with empty data directories';
+    if (members === undefined && isPod)
+      return 'a StatefulSet initializes itself, and only once; see docs/operations/kubernetes.md#initialization';
+    if (members === undefined && joinsOnly)
+      return 'this replica has --join (GROVE_JOIN), so it only joins an existing cluster; for a new cluster, restart it without that setting';
+    if (startsClosed && superuserDigest === '' && superuserX509 === '')
+      return 'a cluster with TLS starts closed, so it needs a superuser; restart the replicas with --superuser-x509 or --superuser-digest';
+    this.isPermitted = true;
+    this.initialMembers = members ?? this.initialMembers;
+    for (const { id, peerAddress } of this.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
+    this.connect();
+    this.bootstrapIfAllSeen();
+    return null;
+  }
+
+  private get awaitsInit(): boolean {
+    return this.mayBootstrap && !this.isPermitted && !this.options.joinsOnly;
+  }
+
+  /** True once a cluster exists: it has replied, or this replica has just bootstrapped it. */
   get hasFoundCluster(): boolean {
-    return this.membersWithData.size > 0;
+    return this.membersWithData.size > 0 || this.finished;
   }
 
   /** The initial members that must still start before a new cluster is bootstrapped. Empty if this replica can only join a cluster. */
   get missingInitialMembers(): EngineOptions['initialMembers'] {
-    return this.mayBootstrap ? this.unseenMembers() : [];
+    return this.awaitsInit || (this.mayBootstrap && this.isPermitted) ? this.unseenMembers() : [];
   }
 
   private unseenMembers(): EngineOptions['initialMembers'] {
-    return this.options.initialMembers.filter((member) => !this.seenMembers.has(member.id));
+    return this.initialMembers.filter((member) => !this.seenMembers.has(member.id));
   }
 
   stop(): void {
@@ -111,8 +124,6 @@ export class Bootstrap {
   private sendProbes(): void {
     const self = this.seenMembers.get(this.options.replica);
     if (self === undefined || this.finished) return;
-    this.bootstrapIfAllSeen();
-    if (this.isFinished()) return;
     const { id: replica, incarnation, peerAddress, clientAddress } = self;
     const { featureLevel } = this.options;
     for (const id of this.probeTargets.keys()) {
@@ -135,7 +146,6 @@ export class Bootstrap {
   }
 
   private logWait(): void {
-    const { isPod = false, joinsOnly } = this.options;
     const missing = this.unseenMembers()
       .filter(({ id }) => !this.membersWithData.has(id))
       .map(({ id, peerAddress }) => `${id} (${peerAddress})`);
@@ -151,21 +161,16 @@ export class Bootstrap {
       });
       return;
     }
-    const advice = isPod
-      ? 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod'
-      : this.mayBootstrap
-        ? 'a new cluster needs every replica in --members to run with that same list; to join an existing cluster instead, see grove member add and grove member move'
-        : 'to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move';
-    const onlyJoins = joinsOnly && !isPod && !this.hasFoundCluster;
-    const joinAdvice = onlyJoins ? '--join prevents a bootstrap, so start a new cluster without it; ' : '';
     const peers = missing.join(', ') || 'none';
-    this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${peers} (${joinAdvice}${advice})`);
-    if (onlyJoins && missing.length === 0) {
-      this.host.log('warn', 'no replica in --members has data, and --join prevents this replica from bootstrapping a cluster', {
-        remedy:
-          'for a new cluster, restart the replicas without --join (GROVE_JOIN). Otherwise, correct --data-dir, list a running member in --members, or restore a backup',
-      });
-    }
+    this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${peers} (${this.advice()})`);
+  }
+
+  private advice(): string {
+    if (this.options.isPod === true) return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod';
+    if (this.awaitsInit) return NEEDS_INIT;
+    if (this.mayBootstrap && this.isPermitted) return 'a new cluster needs every replica in --members to run with that same list';
+    const joining = 'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add`';
+    return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
 
   onProbe(from: ReplicaId, probe: Probe): void {
@@ -183,7 +188,7 @@ export class Bootstrap {
 
   private warnIfDisagreeing({ replica: peer, peerAddress: address }: Probe): void {
     const listed = this.options.initialMembers.find(({ id }) => id === peer)?.peerAddress;
-    if (!this.mayBootstrap || this.options.isPod === true || listed === address || this.disagreeing.has(peer)) return;
+    if (!this.mayBootstrap || this.options.joinsOnly || listed === address || this.disagreeing.has(peer)) return;
     this.disagreeing.add(peer);
     this.host.log('warn', 'a peer was started with a different --members', {
       peer,
@@ -244,15 +249,13 @@ export class Bootstrap {
   }
 
   private recordMember(member: Member): void {
-    if (this.finished || !this.options.initialMembers.some((initial) => initial.id === member.id)) return;
     this.seenMembers.set(member.id, member);
     this.bootstrapIfAllSeen();
   }
 
   private bootstrapIfAllSeen(): void {
-    if (!this.mayBootstrap || this.seenMembers.size !== this.options.initialMembers.length) return;
-    if (this.isSole && !this.options.mayFormAlone && this.clock.nowMs() - this.startedMs < SOLE_MEMBER_WAIT_MS) return;
-    const members = [...this.seenMembers.values()].sort((a, b) => a.id - b.id);
+    if (this.finished || !this.mayBootstrap || !this.isPermitted || this.unseenMembers().length > 0) return;
+    const members = this.initialMembers.flatMap(({ id }) => this.seenMembers.get(id) ?? []).sort((a, b) => a.id - b.id);
     const unreachable = members.filter((member) => isUnreachable(member, members));
     if (unreachable.length === 0) this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
     for (const member of unreachable) this.failIfListed(member);
@@ -260,20 +263,12 @@ export class Bootstrap {
 
   /** Exits if this replica's own settings have the unusable address. Otherwise, it waits for the peer to restart with a corrected one. */
   private failIfListed({ id, peerAddress }: Member): void {
-    if (this.finished || !this.options.initialMembers.some((listed) => listed.id === id && listed.peerAddress === peerAddress)) return;
+    if (this.finished || !this.initialMembers.some((listed) => listed.id === id && listed.peerAddress === peerAddress)) return;
     this.stop();
     this.host.fatal(
       `cannot bootstrap a cluster: --members lists replica ${id} at ${peerAddress}, where the others cannot reach it. List it at the address that they use, so that all replicas have the same --members. To listen on all interfaces, use --listen-host.`,
       null,
     );
-  }
-
-  private get isSole(): boolean {
-    return this.options.initialMembers.length === 1;
-  }
-
-  private isFinished(): boolean {
-    return this.finished;
   }
 
   private finish(config: ClusterConfig, version: number, level: number, lineage = BOOTSTRAP_LINEAGE): void {

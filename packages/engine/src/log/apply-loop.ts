@@ -227,8 +227,14 @@ export class ApplyLoop {
         this.tree.applyNoop(block.lastIndex);
         break;
       case 'level':
-        this.tree.applyLevel(block.firstIndex, block.level ?? 0, block.clusterId === undefined ? '' : clusterIdText(block.clusterId));
+        this.tree.applyLevel(
+          block.firstIndex,
+          block.level ?? 0,
+          block.clusterId === undefined ? '' : clusterIdText(block.clusterId),
+          block.isClosed,
+        );
         this.events.onLevelApplied(block.lastIndex, block.term);
+        if (block.isClosed === true) this.events.onConfigBlock();
         break;
       case 'config':
         this.tree.applyConfig(block.firstIndex, NO_TIMESTAMP, encodeUtf8(configText(block.config ?? { members: [] })));

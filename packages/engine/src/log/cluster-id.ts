@@ -11,6 +11,6 @@ export function newClusterId(random: Pick<Random, 'bytes'>): Uint8Array {
 }
 
 /** Encodes the log block that raises the feature level. It also proposes a cluster ID, which takes effect if the cluster has none yet. */
-export function levelBlockBody(level: number, random: Pick<Random, 'bytes'>): Uint8Array {
-  return encodeLevel(level, newClusterId(random));
+export function levelBlockBody(level: number, random: Pick<Random, 'bytes'>, isClosed: boolean): Uint8Array {
+  return encodeLevel(level, newClusterId(random), isClosed);
 }

@@ -10,6 +10,8 @@ export interface LevelBlocker {
 
 /** Maximum age of a member's report of the feature level that it supports. Members report at least twice per second. */
 const REPORT_MAX_AGE_MS = 2_000;
+/** Versions that support only lower levels cannot read the block that closes a new cluster. */
+const CLOSED_LEVEL_MIN = 8;
 
 /**
  * Raises the replicated feature level. That level, not the running version, determines how entries are applied and snapshots are written.
@@ -57,17 +59,19 @@ export class FeatureLevels {
   /**
    * Called when this replica is elected leader. Raises old data to the minimum feature level, and a new cluster to the highest level that
    * all initial members support. That block precedes every other entry of this leader, so none of them is applied at a lower level.
+   * The same block closes a new cluster, so no crash can leave it open.
    */
   onElected(): void {
     const { apply, options, startup, tree } = this.context;
     const isNewCluster = tree.lastTimeMs === 0 && tree.featureLevel === 0 && !apply.hasUnapplied;
-    const level = Math.max(options.featureLevelMin, isNewCluster ? startup.bootstrapLevel : 0);
-    if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level);
+    const isClosed = isNewCluster && options.startsClosed;
+    const level = Math.max(options.featureLevelMin, isNewCluster ? startup.bootstrapLevel : 0, isClosed ? CLOSED_LEVEL_MIN : 0);
+    if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level, isClosed);
   }
 
   /** Leader only: proposes the log block that raises the feature level. */
-  propose(level: number): void {
-    this.context.step({ type: 'propose', count: 1, body: levelBlockBody(level, this.context.ports.random), blockType: 'level' });
+  propose(level: number, isClosed = false): void {
+    this.context.step({ type: 'propose', count: 1, body: levelBlockBody(level, this.context.ports.random, isClosed), blockType: 'level' });
   }
 
   /**

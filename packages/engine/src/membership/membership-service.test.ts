@@ -297,9 +297,9 @@ test('a wiped initial member that bootstrapped its own cluster does not count to
   expect(leader?.logLines.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
 });
 
-test('a wiped sole initial member is contacted by its cluster before bootstrapping, and rejoins', () => {
+test('a wiped sole initial member waits until its cluster contacts it, and rejoins', () => {
   const { testCluster, fresh, client } = grown({
-    mayFormAlone: false,
+    form: false,
     initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }],
   });
   testCluster.clock.until(() => seenBy(fresh).join() === '1,2,3');

@@ -167,7 +167,7 @@ export class WritePath {
     this.context.live.connectPeers();
   }
 
-  /** Called after `onConfigApplied`, to send the watch events of the change. */
+  /** Called after a block has changed a znode without an entry (the membership, or the first policy), to send its watch events. */
   onConfigBlock(): void {
     this.context.delivery.onOwnChange();
   }

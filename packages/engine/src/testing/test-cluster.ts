@@ -271,7 +271,7 @@ export class TestCluster {
       ...defaultEngineOptions,
       replica,
       initialMembers: this.replicas.map(({ id }) => ({ id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` })),
-      mayFormAlone: true,
+      form: true,
       ...this.overrides,
       ...overrides,
     };

@@ -279,7 +279,10 @@ export class CommandExecutor {
 
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
   parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
-    return this.undo === null ? Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.state.featureLevel) : POLICY_IN_MULTI;
+    if (this.undo !== null) return POLICY_IN_MULTI;
+    const policy = Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.state.featureLevel);
+    const needsAdmin = this.access.policyZnode.policy?.hasAdmin ?? true;
+    return typeof policy !== 'string' && needsAdmin && !policy.hasAdmin ? 'the role admin needs a member' : policy;
   }
 
   /** Replaces the data of an existing znode. If `noData` is set and the range is empty, stores null data. */

@@ -1,10 +1,12 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, POLICY_PATH } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
+import { utf8Bytes } from '../memory/utf8';
 import { Field, RowKind } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
-import type { Policy } from '../policy/policy';
+import { ADMIN, Policy } from '../policy/policy';
+import { ACL_ENTRY_HEAD_BYTES } from '../state/acl-table';
 import type { QuotaTable } from '../state/quota-table';
 import { nextSequence } from '../state/sequence-floor';
 import type { Session } from '../state/session-table';
@@ -15,6 +17,9 @@ import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
+
+/** These bytes become replicated state, so they must never change. */
+const CLOSED_POLICY = '{"anonymous":false,"users":[],"roles":[{"name":"admin","members":[]}],"rules":[]}';
 
 const SEQUENCE_DIGITS = 10;
 /** Maximum length of a sequential znode's suffix: ten digits, plus a minus sign after the counter wraps around. */
@@ -178,6 +183,17 @@ export class ZnodeCreation {
       ? this.commands.parsePolicyData(buffer, operation)
       : 'the access policy znode must be persistent and not sequential';
     return typeof policy === 'string' ? this.commands.badArguments(policy) : policy;
+  }
+
+  /** Creates the policy of a new cluster that is closed from its first entry. */
+  createClosedPolicy(): void {
+    const { commands, store } = this;
+    const data = utf8Bytes(CLOSED_POLICY);
+    const admin = utf8Bytes(ADMIN);
+    const acl = store.acls.intern(Uint8Array.of(Permission.all, admin.length, 0, ...admin), ACL_ENTRY_HEAD_BYTES + admin.length);
+    this.createInternal(utf8Bytes(POLICY_PATH), data, acl);
+    store.acls.release(acl);
+    this.access.policyZnode.set(commands.row, Policy.of(data, commands.zxid) as Policy);
   }
 
   /**

@@ -58,6 +58,11 @@ export class Policy {
     return typeof document === 'string' ? document : (validatePolicy(document, featureLevel) ?? new Policy(document, zxid));
   }
 
+  /** False in the first policy of a closed cluster, which relies on the replicas' configured superuser. */
+  get hasAdmin(): boolean {
+    return this.document.roles.some(({ name, members }) => name === ADMIN_ROLE && members.length > 0);
+  }
+
   openPaths(audience: 'anonymous' | 'authenticated', rights: number): string[] {
     if (audience === 'anonymous' && !this.admitsAnonymous) return [];
     const everyAddress = this.blocks.map(({ identity }) => identity).filter((identity) => identity.endsWith('/0'));
@@ -125,7 +130,6 @@ function validatePolicy({ users, roles, rules, revoked }: AccessPolicy, featureL
     if (fault !== null) return `rules[${at}]: ${fault}`;
   }
   const admins = roles.find(({ name }) => name === ADMIN_ROLE)?.members ?? [];
-  if (admins.length === 0) return `the role ${ADMIN_ROLE} needs a member`;
   return admins.some((subject) => /^(world|auth|ip):/.test(subject))
     ? `the role ${ADMIN_ROLE} cannot have members with the world, auth or ip scheme`
     : null;

@@ -70,7 +70,7 @@ export class MembershipReconciler {
     }
     const initialCount = volume.initialMemberCount ?? 0;
     if (initialCount === 0) return options;
-    return { ...options, initialMembers: this.advertised(podsAsMembers(statefulSet, initialCount)), joinsOnly: false };
+    return { ...options, initialMembers: this.advertised(podsAsMembers(statefulSet, initialCount)), joinsOnly: false, form: true };
   }
 
   private advertised(pods: EngineOptions['initialMembers']): EngineOptions['initialMembers'] {

@@ -266,6 +266,10 @@ export class FakeEngine implements EngineApi {
   hasFoundCluster = false;
   missingInitialMembers = [];
 
+  initialize(): string | null {
+    return null;
+  }
+
   transferLeadership(to: number | null, done: (result: SessionResult<number>) => void): void {
     done({ ok: true, value: to ?? 1 });
   }
