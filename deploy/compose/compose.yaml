@@ -8,6 +8,8 @@ name: grove
 x-environment: &environment
   GROVE_MEMBERS: 1=grove-1:7420,2=grove-2:7420,3=grove-3:7420
   GROVE_DATA_DIR: /var/lib/grove
+  GROVE_FORM: "true"
+  GROVE_INSECURE: "true"
   GROVE_ZOOKEEPER: "true"
   # Without a value, Compose passes the variable on from your shell, if it is set there.
   GROVE_SUPERUSER_DIGEST:

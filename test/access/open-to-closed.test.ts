@@ -38,7 +38,7 @@ function fileOf(name: string, content: Buffer | string): string {
 
 beforeAll(async () => {
   const flags = { ...superuser.flags, 'audit-log': 'audit.log', 'four-letter-words': '*' };
-  cluster = await GroveCluster.start({ name: 'access', replicas: 1, zooKeeper: true, env: { GROVE_FORM: 'true' }, flags });
+  cluster = await GroveCluster.start({ name: 'access', replicas: 1, zooKeeper: true, flags });
 });
 afterAll(() => cluster.close());
 

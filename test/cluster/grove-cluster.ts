@@ -50,7 +50,7 @@ export interface GroveClusterOptions {
   readonly initialMemberCount?: number;
   /** Extra flags for every replica, keyed by name without the leading dashes. */
   readonly flags?: Readonly<Record<string, string | number>>;
-  /** Extra environment variables for every replica. */
+  /** Extra environment variables for every replica. `GROVE_FORM` and `GROVE_INSECURE` are true unless they are overridden. */
   readonly env?: Readonly<Record<string, string>>;
   /** Returns environment variables for one replica, which override `env`. */
   readonly envOf?: (dataDir: string, id: number) => Readonly<Record<string, string>>;
@@ -197,7 +197,13 @@ export class GroveCluster {
       file,
       args,
       // Set MALLOC_ARENA_MAX to the same value as deploy/Dockerfile and packages/local-cluster do.
-      env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataDirectory(id), id) },
+      env: {
+        MALLOC_ARENA_MAX: '2',
+        GROVE_FORM: 'true',
+        GROVE_INSECURE: 'true',
+        ...this.options.env,
+        ...this.options.envOf?.(this.dataDirectory(id), id),
+      },
       logFile: this.logFile(id),
     });
   }
@@ -345,8 +351,7 @@ export class GroveCluster {
       ...(this.options.stableLeader === true && STABLE_LEADER_FLAGS),
       ...extraFlags,
     };
-    const bootstrapFlags = known.length === 1 ? ['--form'] : [];
     const served = this.options.zooKeeper === true ? ['--zookeeper', '--zookeeper-port', String(zooKeeperPort)] : [];
-    return [...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]), ...bootstrapFlags, ...served];
+    return [...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]), ...served];
   }
 }

@@ -102,6 +102,7 @@ export const methods = {
   closeSession: '/grove.v1.CoordinationService/CloseSession',
   serverInfo: '/grove.v1.CoordinationService/GetServerInfo',
   status: '/grove.v1.MaintenanceService/Status',
+  initializeCluster: '/grove.v1.MaintenanceService/InitializeCluster',
   listMembers: '/grove.v1.MaintenanceService/ListMembers',
   changeMembers: '/grove.v1.MaintenanceService/ChangeMembers',
   transferLeadership: '/grove.v1.MaintenanceService/TransferLeadership',

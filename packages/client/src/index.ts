@@ -24,6 +24,7 @@ export type { PastSubtreeOptions, RestoreOptions } from './history/history-optio
 export type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, PastSubtree } from './history/history-results';
 export type { RestoreResult, ZnodeChange, ZnodeDifference } from './history/history-results';
 export { anyone, caller, digestIdentity, openAcl, ownAcl, readOnlyAcl } from './identities';
+export { initializeCluster } from './initialize-cluster';
 export { changeMembers, listMembers } from './membership';
 export type { MembershipOptions } from './membership';
 export { terminateSession } from './terminate-session';

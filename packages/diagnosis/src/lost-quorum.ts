@@ -18,7 +18,7 @@ export function explainNoLeader(cluster: ClusterOverview): { readonly problem: s
     return {
       problem: 'there is no leader yet: the replicas that respond are waiting to bootstrap or join a cluster',
       remedy:
-        "start every replica that is listed in --members, and wait; each replica's log says what it is waiting for. A new cluster does not form if all replicas have --join (GROVE_JOIN), or if one --data-dir still has an earlier cluster's data. If the cluster already exists, add its other replicas to --endpoints",
+        'for a new cluster, start every replica in --members, and run `grove init`. If the cluster already exists, add its other replicas to --endpoints. If it has lost its data, see `grove-replica recover --help`',
     };
   }
   const voters = members.filter(({ voter }) => voter);

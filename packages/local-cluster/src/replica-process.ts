@@ -1,5 +1,4 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { host, membersOf, portsOf, type ClusterLayout } from './addresses';
 import { replicaDataDir } from './data-directory';
@@ -114,8 +113,7 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     'http-port': ports.http,
     'zookeeper-port': zooKeeper && ports.zooKeeper,
     zookeeper: zooKeeper,
-    // A new single-replica cluster has no peers to discover, so it can bootstrap immediately.
-    form: shape.replicas === 1 && !existsSync(directory),
+    form: true,
   };
   const clash = Object.keys(settings).find((flag) => flag in own);
   if (clash !== undefined) throw new StartError(`settings: '${clash}' is managed by the local cluster and cannot be overridden`);

@@ -9,7 +9,7 @@ const fieldsOf = (message, ...fields) => fields.map((field) => `${message}.${fie
 /** The methods whose request and response get a codec, together with the messages that these contain. See also `lastOccurrenceOnly`. */
 exports.methods = [
   ...['OpenSession', 'KeepAlive', 'CloseSession', 'GetServerInfo', 'Watch', 'Hold', 'FollowHolders'],
-  ...['Status', 'ListMembers', 'ChangeMembers', 'TransferLeadership', 'SaveSnapshot', 'TerminateSession'],
+  ...['Status', 'InitializeCluster', 'ListMembers', 'ChangeMembers', 'TransferLeadership', 'SaveSnapshot', 'TerminateSession'],
   ...['ListSessions', 'ListTraffic', 'Examine'],
   ...['GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff', 'Restore', 'PurgeHistory'],
 ];

@@ -9,6 +9,7 @@ import { Replica, type ReplicaDeps } from './lifecycle';
 import { checkPorts } from './port-check';
 import { tolerateClosedTerminal } from './process/closed-terminal';
 import { exitNow } from './process/exit-now';
+import { listenRefusal } from './process/exposure';
 import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
 import { explainStartupError } from './process/startup-errors';
@@ -34,7 +35,7 @@ export function runReplica(
     process.exitCode = 2;
     return;
   }
-  const obstacle = unsupportedPlatformReason(process.platform);
+  const obstacle = unsupportedPlatformReason(process.platform) ?? listenRefusal(result.configuration);
   if (obstacle !== null) {
     process.stderr.write(`grove-replica: ${obstacle}.\n`);
     process.exitCode = 2;

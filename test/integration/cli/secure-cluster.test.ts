@@ -222,6 +222,7 @@ describe('every command, on a closed cluster with TLS', () => {
     ['console --port 0', /http:/, true],
     ['leader'],
     ['leader transfer 1'],
+    ['init', /already exists/],
     ['member list', /voter/],
     ['member demote 3'],
     ['member promote 3'],

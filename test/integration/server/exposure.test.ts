@@ -8,7 +8,7 @@ const script = `
   grove() { "$NODE" "$BIN/cli/bin/grove.cjs" --auth digest:admin:secret "$@"; }
   data=$(mktemp -d)
   trap 'kill $replica; wait; rm -r "$data"' EXIT
-  "$NODE" "$BIN/replica/bin/grove-replica.cjs" --replica 1 --members 1=127.0.0.1:7420 --form --data-dir "$data/data" \\
+  "$NODE" "$BIN/replica/bin/grove-replica.cjs" --replica 1 --members 1=127.0.0.1:7420 --form --insecure --data-dir "$data/data" \\
     --listen-host 0.0.0.0 --superuser-digest admin:fvr2cB/fjGeAiX8g1aGhUm3ZICk= > "$data/log" 2>&1 &
   replica=$!
   findings() { grove --endpoints 127.0.0.1:7410 check | grep -oE 'no-[a-z-]+$' | xargs; }

@@ -118,6 +118,15 @@ export function decodeListMembersRequest(bytes: Uint8Array): Required<CallOption
   return messageCodec.decode('ListMembersRequest', bytes)?.call ?? null;
 }
 
+export function encodeInitializeResponse(bootstrapped: boolean): Uint8Array {
+  return messageCodec.encode('InitializeClusterResponse', { bootstrapped });
+}
+
+/** Returns null if the input is malformed. */
+export function decodeInitializeResponse(bytes: Uint8Array): { readonly bootstrapped: boolean } | null {
+  return messageCodec.decode('InitializeClusterResponse', bytes);
+}
+
 /** ListMembersResponse and ChangeMembersResponse have the same fields. */
 export function encodeMembership(membership: Membership): Uint8Array {
   return messageCodec.encode('ChangeMembersResponse', membership);

@@ -79,7 +79,7 @@ async function explain(
   const up = `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up`;
   return new CliError(
     statuses.every((response) => response === null || response.term === 0)
-      ? `${up}, but waiting to bootstrap or join a cluster. Start every replica that is listed in --members, and try again. If they are all running, their logs name the cause. For example, a new cluster does not form if all replicas have --join (GROVE_JOIN), or if one --data-dir still has an earlier cluster's data`
+      ? `${up}, but waiting to bootstrap or join a cluster. For a new cluster, run \`grove init\`. If the cluster has lost its data, see \`grove-replica recover --help\``
       : quorumText(`${up}, but the cluster needs a quorum`, error.message),
   );
 }

@@ -14,7 +14,7 @@ const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
   ['relative', ['log', 'diff', 'restore', 'lock', 'elect', 'register', 'holders', 'sessions']],
   ['relative', ['acl get', 'acl set', 'quota set', 'quota remove', 'quota list']],
   ['relative', ['shell', 'cd', 'pwd', 'complete', 'delete', 'deleteall', 'getAcl', 'setAcl', 'getAllChildrenNumber', 'getEphemerals']],
-  ['ignored', ['start', 'completion', 'version', 'whoami', 'status', 'check', 'leader', 'leader transfer', 'session close']],
+  ['ignored', ['start', 'init', 'completion', 'version', 'whoami', 'status', 'check', 'leader', 'leader transfer', 'session close']],
   ['ignored', under('tls', ['init', 'host', 'client', 'renew', 'revoke', 'list'])],
   ['ignored', under('member', ['list', 'add', 'remove', 'move', 'promote', 'demote', 'raise'])],
   ['ignored', ['history status', 'backup list', 'backup verify', 'backup drill', 'migrate check', 'migrate serve']],

@@ -11,7 +11,7 @@ const LAST_ATTEMPT_MS = 1_000;
 
 /** The commands that open no session, and so try each endpoint only once, by what they need. */
 const NEEDS: readonly (readonly [RegExp, 'replica' | 'leader'])[] = [
-  [/^(?:status|check|top|sessions|history status|backup save)$/, 'replica'],
+  [/^(?:init|status|check|top|sessions|history status|backup save)$/, 'replica'],
   [/^(?:member .*|leader|leader transfer|session close)$/, 'leader'],
 ];
 

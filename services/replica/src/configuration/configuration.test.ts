@@ -62,12 +62,8 @@ describe('configuration', () => {
     expect(result.type === 'mistake' ? result.message : '').toContain(words);
   });
 
-  test('accepts --form with one member or several', () => {
-    expect(accepted([...minimalArgs, '--form']).engine.mayFormAlone).toBe(true);
-    const alone = ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d'];
-    expect(accepted(alone).engine.mayFormAlone).toBe(false);
-    expect(accepted([...alone, '--form']).engine.mayFormAlone).toBe(true);
-    expect(accepted(alone, { GROVE_FORM: 'true' }).engine.mayFormAlone).toBe(true);
+  test('a replica bootstraps by itself only with --form', () => {
+    expect([[], ['--form']].map((flags) => accepted([...minimalArgs, ...flags]).engine.form)).toEqual([false, true]);
   });
 
   test('an empty variable counts as unset', () => {

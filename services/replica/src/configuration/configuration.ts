@@ -118,7 +118,7 @@ function buildConfiguration(values: SettingValues, environment: Environment, hos
   const engine = { ...defaultEngineOptions, ...optionsOf(values, 'engine'), ...tuningOf(environment, 'engine') };
   return {
     ...optionsOf(values, ''),
-    engine: { ...engine, ...bootstrap, ...moves, preferredLeaders, superuserDigest },
+    engine: { ...engine, ...bootstrap, ...moves, preferredLeaders, superuserDigest, startsClosed: tls.client !== null && !values.form },
     history: optionsOf(values, 'history'),
     otlpEndpoint: parseOtlpEndpoint(values['otlp-endpoint']),
     listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],

@@ -22,13 +22,10 @@ export const settingGroups = {
       { placeholder: 'LIST' },
       'The addresses that the cluster has stored (see `grove member list` or the log), after several members have moved to new addresses with their data. Set it on all replicas, including any that join before the move has finished. They then connect to the addresses in --members instead, and store them in the membership.',
     ),
-    join: toggle(
-      {},
-      'Join an existing cluster; never bootstrap a new one. Requires more than one member in --members, so it cannot be used for a single-replica cluster. With an empty data directory, the replica waits until the cluster admits it. In a cluster of several replicas, set this flag on all of them after bootstrap, so that replicas that lose their data cannot create a second cluster.',
-    ),
+    join: toggle({}, 'Only join an existing cluster, and refuse `grove init`. Requires another member in --members.'),
     form: toggle(
-      { option: 'engine.mayFormAlone' },
-      'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds for other replicas to contact it, in case it is already a member of an existing cluster.',
+      { option: 'engine.form' },
+      'For throwaway clusters: bootstrap a cluster without access control whenever all replicas in --members have empty data directories, instead of waiting for `grove init`. Beyond loopback, requires --insecure.',
     ),
     cluster: text(
       { option: 'engine.clusterName', initial: defaultEngineOptions.clusterName, placeholder: 'NAME' },
@@ -52,6 +49,10 @@ export const settingGroups = {
     'listen-host': text(
       { placeholder: 'HOST' },
       'Address to listen on. By default, the replica listens on 127.0.0.1 (or ::1) if its member address is a loopback address, and otherwise on all interfaces (::, or 0.0.0.0 on a system without IPv6).',
+    ),
+    insecure: toggle(
+      { option: 'isInsecure' },
+      'Listen beyond loopback without client and peer TLS. Anyone who can reach the ports can then read and change all data, and act as a replica.',
     ),
     'client-port': number(
       { option: 'clientPort', initial: 7410, min: 0, max: 65_535 },

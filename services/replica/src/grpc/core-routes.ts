@@ -24,6 +24,7 @@ import {
 import { statusReport } from '../process/status-report';
 import { version } from '../version';
 import { retryAfterMs } from './call-failure';
+import { initializeRoute } from './initialize-route';
 import { operationRoutes } from './operation-routes';
 import { terminateSessionRoute } from './terminate-session-route';
 import { refuse, respond, route, whenPermitted, type UnaryReply, type UnaryRoutes } from './unary-method';
@@ -55,6 +56,7 @@ export function coordinationRoutes(engine: EngineApi, options: EngineOptions): U
 export function maintenanceRoutes(engine: EngineApi, { maxFrameBytes }: EngineOptions): UnaryRoutes {
   return {
     Status: route(decodeEmpty, (_request, reply) => reply.ok(encodeStatusResponse(statusReport(engine)))),
+    InitializeCluster: initializeRoute(engine),
     ListMembers: route(decodeListMembersRequest, (call, reply, caller) =>
       engine.listMembers({ ...call, caller }, respond(reply, encodeMembership)),
     ),

@@ -2,6 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 import type { PolicyView } from '@grove/tree';
 import { Right } from '@grove/wire';
+import type { Configuration } from '../configuration/configuration';
 
 export interface Exposure {
   readonly name: 'no-tls' | 'no-access-control' | 'plaintext-allowed' | 'anonymous-allowed' | 'no-isolation';
@@ -25,6 +26,21 @@ export function isLoopback(listenHost: string): boolean {
   const host = listenHost.replace(/^\[(.*)\]$/, '$1');
   const version = isIP(host);
   return version === 0 ? host === 'localhost' : loopback.check(host, version === 6 ? 'ipv6' : 'ipv4');
+}
+
+/** Returns why the replica must not listen with these settings, or null if it may. A recovery opens no port, so it skips this check. */
+export function listenRefusal({ listenHost, isInsecure, client, peer, engine }: Configuration): string | null {
+  if (isInsecure || isLoopback(listenHost)) return null;
+  const insecure = 'set --insecure (GROVE_INSECURE=true)';
+  const plain = [...(client.tls === null ? ['client'] : []), ...(peer.tls === null ? ['peer'] : [])];
+  if (plain.length > 0)
+    return (
+      `refusing to listen beyond loopback without ${plain.join(' and ')} TLS, because others on the network could read or change the data. ` +
+      'Either create certificates with `grove tls init HOST…` and use the settings that it prints, ' +
+      `or ${insecure}. An existing cluster without TLS needs --insecure until it has moved to TLS (docs/operations/tls.md)`
+    );
+  if (!engine.form) return null;
+  return `--form would bootstrap a cluster that anyone on the network can change. Remove it, and run \`grove init\` for a new cluster, or ${insecure}`;
 }
 
 /** Reports an unfinished move to TLS. It applies on loopback too, because these settings are meant to be temporary. */

@@ -52,6 +52,11 @@ export function policyFindings(needs: ClientNeeds, replicas: readonly ReportedSe
       'required-auth',
       'ZooKeeper accepts anonymous clients, and the cluster would disconnect them; unless all clients log in, run `grove access anonymous on`',
     );
+  if (policy?.rules.every(({ allow = [] }) => allow.length === 0) === true)
+    block(
+      'access-policy',
+      "the cluster's access policy grants nothing, so ZooKeeper's clients would be denied; to rely on the ACLs alone, as ZooKeeper does, run `grove access grant / world:anyone all`",
+    );
   return findings;
 }
 

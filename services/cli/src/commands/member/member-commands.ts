@@ -4,11 +4,24 @@ import type { ToAction } from '../declaration';
 
 const addMembers = lazily(async () => (await import('./member.js')).addMembers);
 const demoteMembers = lazily(async () => (await import('./member.js')).demoteMembers);
+const initialize = lazily(async () => (await import('./init.js')).initialize);
 const showMembers = lazily(async () => (await import('./member.js')).showMembers);
 const moveMembers = lazily(async () => (await import('./member.js')).moveMembers);
 const promoteMembers = lazily(async () => (await import('./member.js')).promoteMembers);
 const raiseLevel = lazily(async () => (await import('./member.js')).raiseLevel);
 const removeMembers = lazily(async () => (await import('./member.js')).removeMembers);
+
+const initHelp = `
+Replicas with empty data directories wait until you run this command, once, for the whole cluster. Every replica in
+their --members must be running. If a cluster exists, nothing changes.
+
+If the replicas have a superuser, this command requires its credentials. With TLS, the new cluster is closed: only
+the superuser has access until you run \`grove access grant\`.
+
+If a cluster has lost its data, recover it instead (grove-replica recover --help). A new cluster is empty, and its
+fencing tokens and sequence numbers start again.
+
+Exit codes: 0 the cluster exists and has a leader; 1 otherwise.`;
 
 const memberHelp = `
 Membership changes require the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD.
@@ -50,6 +63,7 @@ to start with its data.
 A new cluster starts at the highest level. grove status and grove member list show the current level.`;
 
 export function addMemberCommands(program: Command, toAction: ToAction): void {
+  program.command('init').description('bootstrap a new cluster').addHelpText('after', initHelp).action(toAction(initialize));
   const member = program.command('member').description('list and change cluster members').addHelpText('after', memberHelp);
   const addChange = (name: string, description: string): Command =>
     member

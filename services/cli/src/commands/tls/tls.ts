@@ -58,7 +58,7 @@ export async function initTls(context: Context, words: readonly string[], option
   printHosts(context, hosts, options, files);
   context.terminal.out(`\n# For the superuser, x509:CN=${ADMIN_CLIENT}:\n${settingsText(admin, 'export ')}`);
   context.terminal.note(
-    `Keep ${join(dir, 'ca')} secret and off the hosts. After the replicas have started, run \`grove access init x509:CN=${ADMIN_CLIENT} --closed\`.`,
+    `Keep ${join(dir, 'ca')} secret and off the hosts. After the replicas have started, run \`grove init\` as the superuser.`,
   );
 }
 

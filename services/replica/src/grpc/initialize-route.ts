@@ -1,0 +1,22 @@
+import type { EngineApi } from '@grove/engine';
+import { decodeListMembersRequest, encodeInitializeResponse, ErrorCode } from '@grove/wire';
+import { refuse, route, whenPermitted, type UnaryRoutes } from './unary-method';
+
+/** Implements InitializeCluster. A call that fails leaves no permission behind, so no cluster appears later by surprise. */
+export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
+  // The request has the same single field as ListMembersRequest.
+  return route(decodeListMembersRequest, (call, reply, caller) => {
+    if (engine.lineage !== null || engine.hasFoundCluster) return reply.ok(encodeInitializeResponse(false));
+    whenPermitted(engine, { ...call, caller }, 'initializeCluster', reply, () => {
+      const missing = engine.missingInitialMembers.map(({ id, peerAddress }) => `replica ${id} (${peerAddress})`).join(', ');
+      if (engine.incarnation === '') return refuse(reply, { code: ErrorCode.CONNECTIONLOSS, message: 'this replica is still starting' });
+      if (missing !== '') {
+        const message = `a new cluster needs all of its members, but ${missing} has not connected; start it with the same --members, or read its log`;
+        return refuse(reply, { code: ErrorCode.NEWCONFIGNOQUORUM, message });
+      }
+      const message = engine.initialize();
+      if (message === null) reply.ok(encodeInitializeResponse(true));
+      else refuse(reply, { code: ErrorCode.BADARGUMENTS, message });
+    });
+  });
+}

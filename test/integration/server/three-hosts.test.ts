@@ -1,0 +1,101 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
+
+const page = readFileSync(join(repositoryRoot, 'docs/operations/installation.md'), 'utf8');
+const section = page.slice(page.indexOf('## Start a cluster'), page.indexOf('### Without TLS'));
+const [createCertificates, startReplica, initialize, addApplication] = [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block]) => block);
+
+/** Each host has its own network namespace, and its own directories in place of /etc/grove and /var/lib/grove. */
+const script = `
+  set -f
+  mount -t tmpfs none /run
+  printf '10.0.0.%s host%s\\n' 1 1 2 2 3 3 > hosts; mount --bind hosts /etc/hosts
+  mkdir bin; PATH=$PWD/bin:$PATH
+  for name in cli/bin/grove replica/bin/grove-replica; do
+    printf '#!/bin/sh\\nexec "%s" "%s" "$@"\\n' "$NODE" "$SERVICES/$name.cjs" > "bin/\${name##*/}"
+  done
+  chmod -R +x bin
+  ip link set lo up; ip link add lan type bridge; ip address add 10.0.0.9/24 dev lan; ip link set lan up
+  for n in 1 2 3; do
+    ip netns add host$n; ip link add link$n type veth peer name eth0 netns host$n; ip link set link$n master lan up
+    ip -n host$n address add 10.0.0.$n/24 dev eth0; ip -n host$n link set eth0 up; ip -n host$n link set lo up
+  done
+  start() {
+    local text=\${START_REPLICA//--replica 1/--replica $1}
+    text=\${text//\\/etc\\/grove/$PWD/host$1/etc}
+    ip netns exec host$1 bash -c "\${text//\\/var\\/lib\\/grove/$PWD/host$1/data}" >> host$1.log 2>&1 &
+  }
+  report() { local name=$1; shift; local output code=0; output=$("$@" 2>&1) || code=$?; echo "$name: $code" $output; }
+
+  report plaintext grove-replica --replica 1 --members 1=host1:7420 --data-dir plain
+  report untouched test -e plain
+  eval "$CREATE_CERTIFICATES" > /dev/null 2>&1
+  for n in 1 2 3; do
+    mkdir -p host$n/etc; cp -a grove-tls/hosts/host$n host$n/etc/tls; sed -i "s#/etc/grove#$PWD/host$n/etc#" host$n/etc/tls/grove.env
+  done
+  report form env $(cat host1/etc/tls/grove.env) grove-replica --replica 1 --members 1=host1:7420 --data-dir plain --form
+  start 1; start 2
+  eval "$(grep ^export <<< "$INITIALIZE")"
+  until grep -q 'grove init' host1.log && grep -q 'grove init' host2.log; do sleep 0.1; done
+  report anonymous-init env -u GROVE_TLS_CERT -u GROVE_TLS_KEY grove init
+  report early grove init --timeout 3s
+  start 3
+  report init bash -ec "$INITIALIZE"
+  report again grove init
+  report application bash -ec "$ADD_APPLICATION"
+  billing=grove-tls/clients/billing
+  report own grove --tls-cert $billing/client.crt --tls-key $billing/client.key create /billing/a
+  report other grove --tls-cert $billing/client.crt --tls-key $billing/client.key create /other
+  report anonymous env -u GROVE_TLS_CERT -u GROVE_TLS_KEY grove get /billing
+  report log grove log /zookeeper/access
+  echo findings: $(grove check --json | grep -oE '"name": "[a-z-]+"' | cut -d'"' -f4 | grep -vE '^(disk-|processor-|leader-|no-backup)')
+  report metrics "$NODE" -e "fetch('http://host1:7430/metrics').then(({ status }) => console.log(status))"
+
+  for n in 1 2 3; do kill -KILL $(ip netns pids host$n); done; wait 2> /dev/null
+  for n in 1 2 3; do rm -r host$n/data host$n.log; start $n; done
+  until [ "$(grep -ls 'peers not seen yet: none' host{1,2,3}.log | wc -l)" = 3 ]; do sleep 0.1; done
+  report lost grove --timeout 2s get /`;
+
+const isolated = ['--map-root-user', '--net', '--mount', '--pid', '--mount-proc', '--kill-child'];
+const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link', 'add', 'lan', 'type', 'bridge']).status === 0;
+
+(hasNamespaces ? test : test.skip)(
+  'three hosts that follow the installation page get a closed cluster, once (needs network namespaces)',
+  () => {
+    const cwd = newDataDirectory('three-hosts');
+    const env = {
+      PATH: process.env['PATH'],
+      NODE: process.execPath,
+      SERVICES: join(repositoryRoot, 'services'),
+      CREATE_CERTIFICATES: createCertificates,
+      START_REPLICA: startReplica,
+      INITIALIZE: initialize,
+      ADD_APPLICATION: addApplication,
+    };
+    const options = { cwd, env, encoding: 'utf8', timeout: 170_000, killSignal: 'SIGKILL' } as const;
+    const { stdout } = spawnSync('unshare', [...isolated, 'bash', '-euc', `exec 2>&1\n${script}`], options);
+    rmSync(cwd, { recursive: true });
+    const expected = [
+      /^plaintext: 2 .*without client and peer TLS.*grove tls init.*--insecure/,
+      /^untouched: 1$/,
+      /^form: 2 .*grove init.*--insecure/,
+      /^anonymous-init: 1 .*NOAUTH/,
+      /^early: 1 .*replica 3 \(host3:7420\)/,
+      /^init: 0 initialized cluster /,
+      /^again: 0 .*already exists; nothing was changed$/,
+      /^application: 0 /,
+      /^own: 0 /,
+      /^other: 1 .*NOAUTH/,
+      /^anonymous: 1 /,
+      /^log: 0 /,
+      /^findings:$/,
+      /^metrics: 0 200$/,
+      /^lost: 1 .*grove init.*recover/,
+    ];
+    const lines = stdout.split('\n').filter((line) => line !== '' && !/ Killed /.test(line));
+    expect(lines).toEqual(expected.map((pattern) => expect.stringMatching(pattern) as unknown));
+  },
+  180_000,
+);
