@@ -226,6 +226,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
     const initialMembers = IDS.map((each) => ({ id: each, peerAddress: `r${each}:7420`, clientAddress: `r${each}:7410` }));
     return {
       ...defaultEngineOptions,
+      form: true,
       ...this.logLimits,
       replica: id,
       initialMembers,

@@ -53,7 +53,7 @@ export class TimelinessCluster implements ReplicaListener {
     this.replicas = ids.map((id) => {
       const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
       const clock = { rate: random.between(0.999, 1.001), wallOffsetMs: 0 };
-      const options = (): EngineOptions => ({ ...defaultEngineOptions, replica: id, initialMembers });
+      const options = (): EngineOptions => ({ ...defaultEngineOptions, form: true, replica: id, initialMembers });
       return new SimulatedReplica(id, disk, queue, this.network, random.fork(), clock, options, createEngine, this);
     });
   }

@@ -74,7 +74,8 @@ export class Bootstrap {
       clientAddress: self?.clientAddress ?? '',
     });
     for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
-    if (this.awaitsInit) this.host.log('info', `the data directory is empty, so this replica waits to join a cluster; ${NEEDS_INIT}`);
+    if (this.isNewCluster && !this.isPermitted)
+      this.host.log('info', `the data directory is empty, so this replica waits to join a cluster; ${NEEDS_INIT}`);
     this.connect();
     if (!this.finished) this.sendProbes();
   }
@@ -98,8 +99,9 @@ export class Bootstrap {
     return null;
   }
 
-  private get awaitsInit(): boolean {
-    return this.mayBootstrap && !this.isPermitted && !this.options.joinsOnly;
+  /** True if this replica may be about to become an initial member of a new cluster. */
+  private get isNewCluster(): boolean {
+    return this.mayBootstrap && (this.isPermitted || !this.options.joinsOnly);
   }
 
   /** True once a cluster exists: it has replied, or this replica has just bootstrapped it. */
@@ -109,7 +111,7 @@ export class Bootstrap {
 
   /** The initial members that must still start before a new cluster is bootstrapped. Empty if this replica can only join a cluster. */
   get missingInitialMembers(): EngineOptions['initialMembers'] {
-    return this.awaitsInit || (this.mayBootstrap && this.isPermitted) ? this.unseenMembers() : [];
+    return this.isNewCluster ? this.unseenMembers() : [];
   }
 
   private unseenMembers(): EngineOptions['initialMembers'] {
@@ -167,8 +169,8 @@ export class Bootstrap {
 
   private advice(): string {
     if (this.options.isPod === true) return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod';
-    if (this.awaitsInit) return NEEDS_INIT;
-    if (this.mayBootstrap && this.isPermitted) return 'a new cluster needs every replica in --members to run with that same list';
+    if (this.isNewCluster)
+      return this.isPermitted ? 'a new cluster needs every replica in --members to run with that same list' : NEEDS_INIT;
     const joining = 'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add`';
     return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
@@ -254,10 +256,11 @@ export class Bootstrap {
   }
 
   private bootstrapIfAllSeen(): void {
-    if (this.finished || !this.mayBootstrap || !this.isPermitted || this.unseenMembers().length > 0) return;
+    if (this.finished || !this.isNewCluster || this.unseenMembers().length > 0) return;
     const members = this.initialMembers.flatMap(({ id }) => this.seenMembers.get(id) ?? []).sort((a, b) => a.id - b.id);
     const unreachable = members.filter((member) => isUnreachable(member, members));
-    if (unreachable.length === 0) this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
+    if (unreachable.length === 0 && this.isPermitted)
+      this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
     for (const member of unreachable) this.failIfListed(member);
   }
 

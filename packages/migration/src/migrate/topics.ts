@@ -24,6 +24,7 @@ export const ALLOWABLE_TOPICS = [
   'sasl-users',
   'superusers',
   'required-auth',
+  'access-policy',
   'client-limits',
   'enforce-quota',
   'lost-sessions',

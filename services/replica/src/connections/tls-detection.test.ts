@@ -40,12 +40,12 @@ describe('a port that accepts plaintext and TLS', () => {
   });
 
   test.each([
-    ['authenticates a TLS client', authority.issue('CN=alice'), 'hello ip:127.0.0.1 x509:CN=alice'],
-    ['still requires a certificate from a TLS client', {}, ''],
+    ['authenticates a TLS client', authority.issue('CN=alice'), /^hello ip:127.0.0.1 x509:CN=alice key:\w{64}$/],
+    ['still requires a certificate from a TLS client', {}, /^$/],
   ])('%s', async (_name, certificate, expected) => {
     const socket = connectTls({ port, host: '127.0.0.1', ...certificate, ca: authority.cert });
     socket.write('hello');
-    expect(await responseOf(socket)).toBe(expected);
+    expect(await responseOf(socket)).toMatch(expected);
     expect(observed).toEqual([]);
   });
 

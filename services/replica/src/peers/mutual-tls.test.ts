@@ -43,7 +43,7 @@ describe('three replicas with mutual TLS', () => {
     directories.push(files);
     const result = readConfiguration(
       [
-        ...['--replica', String(id), '--members', members, '--data-dir', 'unused'],
+        ...['--replica', String(id), '--members', members, '--data-dir', 'unused', '--form'],
         ...['--client-port', '0', '--http-port', '0', '--peer-port', String(peerPorts[id - 1])],
         // Use long timeouts in case the machine is busy.
         ...['--election-timeout-min-ms', '600', '--election-timeout-max-ms', '1200'],

@@ -45,7 +45,10 @@ function assessCase({ servers = [''], replicas = [''], server, saslNames, sessio
       settings: Object.fromEntries(parse(`${READY} ${text}`)),
     })),
     unread,
-    policy: policy === undefined ? null : { anonymous: true, users: [], roles: [], rules: [], ...policy },
+    policy:
+      policy === undefined
+        ? null
+        : { anonymous: true, users: [], roles: [], rules: [{ path: '/', who: 'world:anyone', allow: ['read'] }], ...policy },
   };
   return targetFindings({ servers: needs, data: { saslNames: new Set(saslNames), sessions } }, target);
 }
@@ -93,6 +96,7 @@ test.each<[Case, RegExp]>([
   [{ servers: ['clientPort='] }, /^blocker zookeeper-port .*zk1 is unknown/],
   [{ servers: ['', ''], unread: [{ endpoint: 'r2', reason: 'down' }] }, /^blocker unchecked-replica r2: .*down/],
   [{ replicas: ['zookeeper-await-migration=', 'zookeeper-await-migration='] }, /^blocker await-migration r1, r2: /],
+  [{ policy: { rules: [] } }, /^blocker access-policy .*grants nothing/],
   [{ replicas: ['listen-host=127.0.0.1'] }, /^blocker listen-host .*all interfaces/],
   [{ server: { listenHost: '127.0.0.1' } }, /^blocker listen-host .*only local clients/],
   [{ replicas: ['client-tls-cert'] }, /^blocker client-tls .*with --zookeeper-allow-plaintext/],
