@@ -165,7 +165,8 @@ describe('replica settings of the latest release', () => {
         if (releasedResult.type !== 'configuration')
           throw new Error(`the release refuses these settings: ${JSON.stringify(releasedResult)}`);
         // Ignore the highest supported feature level: it is not a setting, and a later version may raise it.
-        const engine = { ...releasedResult.configuration.engine, featureLevel: FEATURE_LEVEL_NEWEST };
+        const { mayFormAlone: form, ...options } = releasedResult.configuration.engine as object as { mayFormAlone: boolean };
+        const engine = { ...options, form, featureLevel: FEATURE_LEVEL_NEWEST };
         const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine } };
         expect(replicaNow.readConfiguration(flags, environment, 'grove-0', '1')).toMatchObject(expected);
       }

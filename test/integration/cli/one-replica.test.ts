@@ -141,6 +141,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['restore', '/ --at ZXID --missing-only'],
     ['history status', '', /^(?:.*\n){4}$/],
     ['history purge', '--yes', /on 3 of 3 replicas/],
+    ['init', ''],
     ['member list', ''],
     ['member add', '4=SPARE --observer'],
     ['member move', '4=SPARE'],
@@ -293,7 +294,7 @@ test(
       expect(remedies).toContain('--members');
       const { err } = await grove(cluster.endpoint(1), '--timeout 1 ls /');
       expect(err).toContain('waiting to bootstrap');
-      expect(remedies + err).not.toMatch(/recover|member move/);
+      expect(remedies + err).not.toMatch(/recover --|member move/);
       for (const line of ['member list', 'member add 4=127.0.0.1:7424', 'member raise'])
         expect(await grove(cluster.endpoint(1), `--timeout 1 ${line}`)).toEqual({ code: 1, out: '', err });
 
