@@ -12,7 +12,7 @@ automountServiceAccountToken: false
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: grove
+  name: grove:to-upgrade-without-tls-add-the-component-insecure
   labels:
     app.kubernetes.io/instance: grove
     app.kubernetes.io/name: grove
@@ -48,6 +48,24 @@ rules:
       - namespaces
     verbs:
       - get
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - grove-bootstrap
+    verbs:
+      - get
+      - patch
+  - apiGroups:
+      - ""
+    resources:
+      - secrets
+    resourceNames:
+      - grove-superuser
+    verbs:
+      - get
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -60,7 +78,7 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: grove
+  name: grove:to-upgrade-without-tls-add-the-component-insecure
 subjects:
   - kind: ServiceAccount
     name: grove

@@ -78,6 +78,10 @@ spec:
               env:
                 - name: GROVE_ENDPOINTS
                   value: grove-0.grove-peers:7410,grove-1.grove-peers:7410,grove-2.grove-peers:7410
+                - name: GROVE_TLS_CA
+                  value: /etc/grove/client-tls/ca.crt
+                - name: GROVE_TLS_SERVER_NAME
+                  value: grove
                 - name: GROVE_AUTH
                   valueFrom:
                     secretKeyRef:
@@ -93,7 +97,16 @@ spec:
               volumeMounts:
                 - name: backup
                   mountPath: /backup
+                - name: client-tls
+                  mountPath: /etc/grove/client-tls
+                  readOnly: true
           volumes:
             - name: backup
               persistentVolumeClaim:
                 claimName: grove-backup
+            - name: client-tls
+              secret:
+                secretName: grove-client-tls
+                items:
+                  - key: ca.crt
+                    path: ca.crt

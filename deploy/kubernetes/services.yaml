@@ -17,11 +17,11 @@ spec:
     - name: grpc
       port: 7410
       targetPort: grpc
-      appProtocol: kubernetes.io/h2c
+      appProtocol: https
     - name: grpc-peer
       port: 7420
       targetPort: grpc-peer
-      appProtocol: tcp
+      appProtocol: tls
     - name: http
       port: 7430
       targetPort: http
@@ -43,4 +43,4 @@ spec:
     - name: grpc
       port: 7410
       targetPort: grpc
-      appProtocol: kubernetes.io/h2c
+      appProtocol: https

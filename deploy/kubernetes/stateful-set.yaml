@@ -22,11 +22,15 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: grove
+    matchExpressions:
+      - key: app.kubernetes.io/name
+        operator: Exists
   template:
     metadata:
       labels:
         app.kubernetes.io/instance: grove
         app.kubernetes.io/name: grove
+        grove/tls: auto
       annotations:
         kubectl.kubernetes.io/default-container: replica
     spec:
@@ -58,6 +62,75 @@ spec:
                   app.kubernetes.io/instance: grove
                   app.kubernetes.io/name: grove
               topologyKey: kubernetes.io/hostname
+      initContainers:
+        - args:
+            - |
+              // Stores a random superuser password in the Secret, unless it has one. Pods run this concurrently, and only one write succeeds.
+              import { createHash, randomBytes } from 'node:crypto';
+              import { readFileSync } from 'node:fs';
+
+              const { SECRET_NAME: name, EXISTING_DIGEST: digest, KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+              const CONFLICT = 409;
+
+              /** @type {(file: string) => string} */
+              const readAccount = (file) => readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/${file}`, 'utf8').trim();
+
+              /** @type {(method: string, body?: object) => Promise<{ metadata: { resourceVersion?: string }, data?: Record<string, string> }>} */
+              async function request(method, body) {
+                const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}/api/v1/namespaces/${readAccount('namespace')}/secrets/${name}`;
+                const headers = { authorization: `Bearer ${readAccount('token')}`, 'content-type': 'application/merge-patch+json' };
+                const response = await fetch(url, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(10_000) });
+                const result = await response.json();
+                if (!response.ok && response.status !== CONFLICT) throw new Error(result.message);
+                return result;
+              }
+
+              try {
+                // A pod whose password exists must start without the Kubernetes API.
+                while (!digest) {
+                  const { metadata, data } = await request('GET');
+                  if (data?.digest) break;
+                  if (data?.credential) throw new Error('it has a credential but no digest');
+                  const login = `admin:${randomBytes(16).toString('hex')}`;
+                  const stringData = { credential: `digest:${login}`, digest: `admin:${createHash('sha1').update(login).digest('base64')}` };
+                  await request('PATCH', { metadata: { resourceVersion: metadata.resourceVersion }, stringData });
+                }
+              } catch (error) {
+                console.error(`Cannot store a password in the Secret ${name}: ${(error.cause ?? error).message}. Fix that, or set superuser.existingSecret.`);
+                process.exitCode = 1;
+              }
+          command:
+            - tini
+            - --
+            - node
+            - --input-type=module
+            - --eval
+          env:
+            - name: SECRET_NAME
+              value: grove-superuser
+            - name: NODE_EXTRA_CA_CERTS
+              value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
+            - name: EXISTING_DIGEST
+              valueFrom:
+                secretKeyRef:
+                  key: digest
+                  name: grove-superuser
+                  optional: true
+          image: grove:0.5.0
+          imagePullPolicy: IfNotPresent
+          name: generate-password
+          resources:
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 1Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
       containers:
         - name: replica
           image: grove:0.5.0
@@ -73,6 +146,12 @@ spec:
               value: "*.grove-peers,grove.default.svc.cluster.local,*.grove-peers.default.svc.cluster.local,grove.default,*.grove-peers.default"
             - name: GROVE_CLIENT_PORT
               value: "7410"
+            - name: GROVE_CLIENT_TLS_CA
+              value: /etc/grove/client-tls/ca.crt
+            - name: GROVE_CLIENT_TLS_CERT
+              value: /etc/grove/client-tls/tls.crt
+            - name: GROVE_CLIENT_TLS_KEY
+              value: /etc/grove/client-tls/tls.key
             - name: GROVE_CLUSTER
               value: grove
             - name: GROVE_DATA_DIR
@@ -87,14 +166,35 @@ spec:
               value: info
             - name: GROVE_PEER_PORT
               value: "7420"
+            - name: GROVE_PEER_TLS_CA
+              value: /etc/grove/peer-tls/ca.crt
+            - name: GROVE_PEER_TLS_CERT
+              value: /etc/grove/peer-tls/tls.crt
+            - name: GROVE_PEER_TLS_KEY
+              value: /etc/grove/peer-tls/tls.key
             - name: GROVE_SHUTDOWN_PAUSE_MS
               value: "5000"
             - name: GROVE_SHUTDOWN_QUORUM_WAIT_MS
               value: "600000"
             - name: GROVE_SHUTDOWN_TIMEOUT_MS
               value: "20000"
+            - name: GROVE_SUPERUSER_DIGEST
+              valueFrom:
+                secretKeyRef:
+                  key: digest
+                  name: grove-superuser
             - name: GROVE_ENDPOINTS
               value: localhost:7410
+            - name: GROVE_TLS_CA
+              value: /etc/grove/client-tls/ca.crt
+            - name: GROVE_TLS_SERVER_NAME
+              value: grove
+            - name: GROVE_AUTH
+              valueFrom:
+                secretKeyRef:
+                  key: credential
+                  name: grove-superuser
+                  optional: true
           ports:
             - name: grpc
               containerPort: 7410
@@ -133,10 +233,38 @@ spec:
               mountPath: /var/lib/grove
             - name: tmp
               mountPath: /tmp
+            - name: client-tls
+              mountPath: /etc/grove/client-tls
+              readOnly: true
+            - name: peer-tls
+              mountPath: /etc/grove/peer-tls
+              readOnly: true
       volumes:
         - name: tmp
           emptyDir:
             sizeLimit: 64Mi
+        - name: client-tls
+          secret:
+            secretName: grove-client-tls
+            defaultMode: 288
+            items:
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+              - key: ca.crt
+                path: ca.crt
+        - name: peer-tls
+          secret:
+            secretName: grove-peer-tls
+            defaultMode: 288
+            items:
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+              - key: ca.crt
+                path: ca.crt
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -55,8 +55,7 @@ describe('the nightly backup', () => {
         .map(({ dnsName }) => `${dnsName}:7410`)
         .join(','),
     );
-    const optional = readManifestsOf('overlays/superuser/stateful-set.yaml')[0]?.object as unknown as typeof set;
-    const digest = optional.spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === 'GROVE_SUPERUSER_DIGEST');
+    const digest = replica?.env?.find(({ name }) => name === 'GROVE_SUPERUSER_DIGEST');
     expect(env.get('GROVE_AUTH')?.valueFrom?.secretKeyRef?.name).toBe(digest?.valueFrom?.secretKeyRef?.name);
     const sources = ['program.ts', 'client/context.ts', 'commands/global-options.ts']
       .map((file) => readFileSync(join(repositoryRoot, 'services', 'cli', 'src', file), 'utf8'))

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import type { IDeployment } from 'kubernetes-models/apps/v1/Deployment';
 import type { IStatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import type { ICronJob } from 'kubernetes-models/batch/v1/CronJob';
 import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPolicy';
@@ -103,10 +104,11 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     const placement = ['spreadAcrossZones=true', 'podAntiAffinity=required', 'nodeSelector.a=b', 'imagePullSecrets[0].name=a'];
     const others = ['priorityClassName=a', 'persistence.storageClass=a', 'podAnnotations.a=b'];
     const objects = renderChart([...everything, ...replacement, ...placement, ...others]);
+    objects.push(...renderChart([...placement, ...others]));
     expect(unknownFields(objects.filter(isBuiltIn).map((object) => ({ file: 'chart', object })))).toEqual([]);
   }, 30_000);
 
-  it.each(['disabled', 'cert-manager', 'secrets'])(
+  it.each(['auto', 'disabled', 'cert-manager', 'secrets'])(
     'renders consistent objects for every pair of features, with tls.mode=%s',
     (mode) => {
       for (const enabled of pairwiseFeatures) {
@@ -120,6 +122,18 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     },
     60_000,
   );
+
+  it.each([
+    ['', { tls: true, superuser: true, policy: true, insecure: false }],
+    ['networkPolicy.enabled=false,tls.peers=false', { tls: true, superuser: true, policy: false, insecure: true }],
+    ['tls.mode=secrets', { tls: true, superuser: true, policy: false, insecure: false }],
+    ['tls.mode=disabled', { tls: false, superuser: false, policy: false, insecure: true }],
+  ])('with "%s" has %j', (setting, expected) => {
+    const objects = renderChart([setting]);
+    const env = replicaEnv(objects);
+    const [tls, superuser, insecure] = ['CLIENT_TLS_CERT', 'SUPERUSER_DIGEST', 'INSECURE'].map((name) => `GROVE_${name}` in env);
+    expect({ tls, superuser, insecure, policy: ofKind(objects, 'NetworkPolicy').length > 0 }).toEqual(expected);
+  });
 
   it('configures continuous backup, with credentials only from a Secret', () => {
     const key = `age1${'q'.repeat(58)}`;
@@ -190,7 +204,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
 
   it('generates a superuser digest that matches the password', () => {
     const credentials = Array.from({ length: 5 }, () => {
-      const { data = {} } = ofKind<ISecret>(renderChart(['superuser.enabled=true']), 'Secret')[0] ?? {};
+      const { data = {} } = ofKind<ISecret>(renderChart(), 'Secret').find(({ metadata }) => metadata?.name === 'grove-superuser') ?? {};
       const [credential = '', digest] = ['credential', 'digest'].map((key) => Buffer.from(data[key] ?? '', 'base64').toString());
       expect(credential).toMatch(/^digest:admin:\w{32}$/);
       expect(digest).toBe(`admin:${createHash('sha1').update(credential.slice('digest:'.length)).digest('base64')}`);
@@ -199,8 +213,12 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     expect(new Set(credentials).size).toBe(5);
   });
 
-  it('requests certificates for every name that clients and peers use', () => {
-    const certificates = ofKind<Certificate>(renderChart(['tls.mode=cert-manager']), 'Certificate');
+  it.each(['auto', 'cert-manager'])('requests certificates for every name that clients and peers use, with tls.mode=%s', (mode) => {
+    const objects = renderChart([`tls.mode=${mode}`]);
+    const plans = (ofKind<IDeployment>(objects, 'Deployment')[0]?.spec?.template.spec?.containers[0]?.args ?? [])
+      .map((arg) => JSON.parse(arg.replaceAll('$(NAMESPACE)', 'prod')) as { secret: string; names: string[] })
+      .map(({ secret, names }) => ({ spec: { secretName: secret, dnsNames: names } }));
+    const certificates = [...ofKind<Certificate>(objects, 'Certificate'), ...plans];
     const rejected = (secret: string, hosts: readonly string[]): string[] => {
       const names = certificates.find(({ spec }) => spec.secretName === secret)?.spec.dnsNames ?? [];
       const certificate = { subject: {}, subjectaltname: names.map((name) => `DNS:${name}`).join(', ') } as PeerCertificate;
@@ -281,10 +299,13 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     ['resources.limits.memory=512m', /memory/],
     ['zookeeper.adminPort=8080', /zookeeper.enabled=true/],
     ['zookeeper.enabled=true,zookeeper.adminPort=7430', /adminPort/],
-    ['zookeeper.enabled=true,zookeeper.tlsPort=2281', /tls.mode/],
-    ['zookeeper.enabled=true,migration.enabled=true,migration.statefulSet=zk', /superuser.enabled=true/],
-    ['zookeeper.enabled=true,migration.enabled=true,superuser.enabled=true', /migration.statefulSet/],
+    ['zookeeper.enabled=true,zookeeper.tlsPort=2281,tls.mode=disabled', /tls.mode/],
+    ['zookeeper.enabled=true,migration.enabled=true,migration.statefulSet=zk', /tls.mode=disabled/],
+    ['zookeeper.enabled=true,migration.enabled=true,migration.statefulSet=zk,tls.mode=disabled', /superuser.enabled=true/],
+    ['zookeeper.enabled=true,migration.enabled=true,tls.mode=secrets', /migration.statefulSet/],
     ['tls.requireClientCertificates=true', /tls.mode/],
+    ['settings.client-tls-require=true', /tls.mode/],
+    ['tls.lifetimeDays=0', /lifetimeDays/],
     ['tls.mode=secrets,tls.requireClientCertificates=true', /tls.cliSecret/],
     ['tls.issuerRef.name=company', /tls.mode=cert-manager/],
     ['serviceAccount.create=false', /serviceAccount.name/],

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { ServerProcess, type ExitStatus } from '../cluster/server-process';
 import { FatalProbeError, until } from '../cluster/until';
 import type { KubernetesApi } from './kubernetes-api';
-import { manifest, podsOf, type Pod } from './manifests';
+import { insecure, manifest, podsOf, type Pod } from './manifests';
 
 export const statefulSet = manifest('StatefulSet', 'grove');
 export const graceMs = (statefulSet.spec?.template.spec?.terminationGracePeriodSeconds ?? 0) * 1_000;
@@ -20,14 +20,14 @@ const READY_WITHIN_MS = 30_000;
 
 /**
  * Runs the StatefulSet's pods as local processes. Each pod listens on the usual ports at its own address in 127.0.0.0/8, and
- * `pod-network.cjs` emulates its network. The environment matches the manifests, except for `env` and the volume mount, which is a
- * temporary directory.
+ * `pod-network.cjs` emulates its network. The environment matches the manifests with the component `insecure`, except for `env`, the
+ * superuser and the volume mount, which is a temporary directory.
  */
 export class FakeStatefulSet {
   readonly running = new Map<number, ServerProcess>();
   /** Containers that failed, with the pod's ordinal. */
   readonly crashes: { readonly ordinal: number; readonly end: ExitStatus }[] = [];
-  private readonly pods = podsOf(statefulSet, PODS_MAX);
+  private readonly pods = podsOf(statefulSet, PODS_MAX).map(insecure);
   /** How often each pod has been given a new IP address. */
   private readonly moves = new Map<number, number>();
   private readonly ending = new Set<ServerProcess>();

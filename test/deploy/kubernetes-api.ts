@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiServerAddress, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
@@ -38,8 +39,8 @@ export interface KubernetesApiOptions {
 }
 
 /**
- * A fake Kubernetes API server with TLS, a bearer token, and one readable StatefulSet with its pods. Other requests are rejected as they would be for a
- * service account without permissions.
+ * A fake Kubernetes API server with TLS, a bearer token, one readable StatefulSet with its pods, and its bootstrap record. Other requests
+ * are rejected as they would be for a service account without permissions.
  */
 export class KubernetesApi {
   behavior: ApiBehavior = 'answers';
@@ -52,6 +53,8 @@ export class KubernetesApi {
   /** False emulates a Role that covers only the StatefulSet. */
   mayReadPods = true;
   podDelayMs = 0;
+  /** The data of the ConfigMap that records the bootstrap, or null if it does not exist. */
+  record: Readonly<Record<string, string>> | null = {};
   namespacePhase: 'Active' | 'Terminating' = 'Active';
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
   readonly accountDir = mkdtempSync(join(tmpdir(), 'grove-account-'));
@@ -155,6 +158,8 @@ export class KubernetesApi {
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
     if (request.url === `/api/v1/namespaces/${this.namespace}` && this.behavior === 'answers')
       return json(response, 200, { kind: 'Namespace', apiVersion: 'v1', status: { phase: this.namespacePhase } });
+    if (request.url === `/api/v1/namespaces/${this.namespace}/configmaps/${this.statefulSet}-bootstrap` && this.behavior === 'answers')
+      return void this.respondWithRecord(request, response);
     const [, pod] = new RegExp(`^/api/v1/namespaces/${this.namespace}/pods/(${this.statefulSet}-[0-8])$`).exec(request.url ?? '') ?? [];
     if (request.method !== 'GET' || (request.url !== path && pod === undefined)) return this.forbid(response);
     if (pod === undefined) this.requests += 1;
@@ -189,6 +194,18 @@ export class KubernetesApi {
           spec: { replicas: this.desiredReplicas, serviceName: `${this.statefulSet}-peers` },
         });
     }
+  }
+
+  private async respondWithRecord(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const body = await text(request).catch(() => '');
+    if (this.record === null) return status(response, 404, 'NotFound', 'configmaps not found');
+    if (request.method === 'PATCH' && body !== '') {
+      const { metadata, data } = JSON.parse(body) as { metadata: { resourceVersion?: string }; data: Record<string, string> };
+      const version = JSON.stringify(this.record);
+      if ((metadata.resourceVersion ?? version) !== version) return status(response, 409, 'Conflict', 'the object has been modified');
+      this.record = { ...this.record, ...data };
+    }
+    json(response, 200, { kind: 'ConfigMap', metadata: { resourceVersion: JSON.stringify(this.record) }, data: this.record });
   }
 
   private respondWithPod(name: string, response: ServerResponse): void {

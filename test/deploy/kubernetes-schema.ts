@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1/PodDisruptionBudget';
+import { Deployment } from 'kubernetes-models/apps/v1/Deployment';
 import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import { CronJob } from 'kubernetes-models/batch/v1/CronJob';
 import { Job } from 'kubernetes-models/batch/v1/Job';
 import { NetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPolicy';
 import { Role } from 'kubernetes-models/rbac.authorization.k8s.io/v1/Role';
 import { RoleBinding } from 'kubernetes-models/rbac.authorization.k8s.io/v1/RoleBinding';
+import { ConfigMap } from 'kubernetes-models/v1/ConfigMap';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
 import { Pod } from 'kubernetes-models/v1/Pod';
 import { Secret } from 'kubernetes-models/v1/Secret';
@@ -17,6 +19,8 @@ import type { Manifest } from './manifests';
 /** Kinds that the manifests use, with the validator compiled from Kubernetes' OpenAPI schema and the module of its type. */
 const kinds = {
   StatefulSet: { apiVersion: 'apps/v1', model: StatefulSet, module: 'kubernetes-models/apps/v1/StatefulSet', type: 'IStatefulSet' },
+  Deployment: { apiVersion: 'apps/v1', model: Deployment, module: 'kubernetes-models/apps/v1/Deployment', type: 'IDeployment' },
+  ConfigMap: { apiVersion: 'v1', model: ConfigMap, module: 'kubernetes-models/v1/ConfigMap', type: 'IConfigMap' },
   Service: { apiVersion: 'v1', model: Service, module: 'kubernetes-models/v1/Service', type: 'IService' },
   PodDisruptionBudget: {
     apiVersion: 'policy/v1',

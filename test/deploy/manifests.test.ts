@@ -1,7 +1,7 @@
 import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
 import { withClaimDefaults } from './chart';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
-import { manifest, podsOf, readManifests, type Manifest } from './manifests';
+import { insecure, manifest, podsOf, readManifests, type Manifest } from './manifests';
 
 describe('the manifests', () => {
   const manifests = readManifests();
@@ -42,7 +42,7 @@ describe('the manifests', () => {
   });
 
   it('keep the immutable fields of the released StatefulSet', () => {
-    expect(set.spec?.selector).toEqual({ matchLabels: { 'app.kubernetes.io/name': 'grove' } });
+    expect(set.spec?.selector.matchLabels).toEqual({ 'app.kubernetes.io/name': 'grove' });
     expect(set.spec?.serviceName).toBe('grove-peers');
     expect(set.spec?.volumeClaimTemplates).toEqual([
       withClaimDefaults({
@@ -53,18 +53,20 @@ describe('the manifests', () => {
   });
 
   it('use selectors that match the pod labels', () => {
-    const labels = set.spec?.template.metadata?.labels;
-    expect(labels).toEqual({ 'app.kubernetes.io/name': 'grove', 'app.kubernetes.io/instance': 'grove' });
+    const labels = { 'app.kubernetes.io/name': 'grove', 'app.kubernetes.io/instance': 'grove' };
+    expect(set.spec?.template.metadata?.labels).toMatchObject(labels);
     expect(peers.spec?.selector).toEqual(labels);
     expect(manifest('Service', 'grove').spec?.selector).toEqual(labels);
     expect(manifest('PodDisruptionBudget', 'grove').spec?.selector?.matchLabels).toEqual(labels);
   });
 
   it('derive member addresses from the headless Service and replica IDs from the ordinals', () => {
-    const found = podsOf(set).map(({ env, hostname }) => {
-      const result = readConfiguration([], env, hostname, '0');
-      return result.type === 'configuration' ? result.configuration : result;
-    });
+    const found = podsOf(set)
+      .map(insecure)
+      .map(({ env, hostname }) => {
+        const result = readConfiguration([], env, hostname, '0');
+        return result.type === 'configuration' ? result.configuration : result;
+      });
     const members = podsOf(set).map(({ dnsName }, ordinal) => ({
       id: ordinal + 1,
       peerAddress: `${dnsName}:7420`,
@@ -73,7 +75,7 @@ describe('the manifests', () => {
     expect(found).toMatchObject(members.map(({ id }) => ({ engine: { replica: id, initialMembers: members }, listenHost: '::' })));
   });
 
-  it('allow the pods to read only their own StatefulSet, its pods and its namespace', () => {
+  it('allow the pods to access only their own objects, and not the CAs', () => {
     const { name } = set.metadata ?? {};
     const pod = set.spec?.template.spec;
     const binding = manifest('RoleBinding', 'grove');
@@ -82,11 +84,12 @@ describe('the manifests', () => {
       automountServiceAccountToken: true,
     });
     expect(binding.subjects).toEqual([{ kind: 'ServiceAccount', name: pod?.serviceAccountName }]);
-    expect(binding.roleRef).toMatchObject({ kind: 'Role', name: manifest('Role', 'grove').metadata?.name });
-    expect(manifest('Role', 'grove').rules).toEqual([
+    expect(manifest('Role', binding.roleRef.name).rules).toEqual([
       { apiGroups: ['apps'], resources: ['statefulsets'], resourceNames: [name], verbs: ['get'] },
       { apiGroups: [''], resources: ['pods'], resourceNames: podsOf(set, 9).map(({ hostname }) => hostname), verbs: ['get'] },
       { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
+      { apiGroups: [''], resources: ['configmaps'], resourceNames: ['grove-bootstrap'], verbs: ['get', 'patch'] },
+      { apiGroups: [''], resources: ['secrets'], resourceNames: ['grove-superuser'], verbs: ['get', 'patch'] },
     ]);
   });
 

@@ -52,19 +52,24 @@ export interface Pod {
   readonly hostname: string;
   /** The pod's name under the headless Service, relative to the namespace. */
   readonly dnsName: string;
+  /** The variables with plain values. The others come from Secrets. */
   readonly env: Readonly<Record<string, string>>;
+}
+
+/** Returns a pod as the component `insecure` changes it. */
+export function insecure(pod: Pod): Pod {
+  const patch = readManifestsOf('overlays/insecure/stateful-set.yaml')[0]?.object as unknown as IStatefulSet;
+  const changes = patch.spec?.template.spec?.containers[0]?.env ?? [];
+  // An entry without a value deletes the variable.
+  const entries = Object.entries({ ...pod.env, ...Object.fromEntries(changes.map(({ name, value }) => [name, value])) });
+  return { ...pod, env: Object.fromEntries(entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]))) };
 }
 
 /** Returns `count` pods of the StatefulSet; by default, one per replica. */
 export function podsOf(set: IStatefulSet, count = set.spec?.replicas ?? 0): readonly Pod[] {
   const [container, ...others] = set.spec?.template.spec?.containers ?? [];
   if (container === undefined || others.length > 0) throw new Error('a pod must have exactly one container');
-  const env = Object.fromEntries(
-    (container.env ?? []).map(({ name, value }) => {
-      if (value === undefined) throw new Error(`${name} has no plain value`);
-      return [name, value];
-    }),
-  );
+  const env = Object.fromEntries((container.env ?? []).flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])));
   return Array.from({ length: count }, (_, ordinal) => {
     const hostname = `${set.metadata?.name ?? ''}-${ordinal}`;
     return { hostname, dnsName: `${hostname}.${set.spec?.serviceName ?? ''}`, env };

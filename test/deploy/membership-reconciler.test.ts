@@ -41,7 +41,6 @@ describe('the membership reconciler on a leader', () => {
       volume: new PodVolume(api.accountDir),
       logger: { log: () => undefined, failure: () => undefined, writeLines: () => true },
       isReachable: (replica) => Promise.resolve(running.has(replica)),
-      restart: () => undefined,
       nowMs: () => performance.now(),
     });
   });

@@ -12,8 +12,9 @@ import { ReleasedFile, releasedProgram } from '../compat/release';
 import { AS_INSTALL, chartDirectory, objectsFrom, ofKind, type KubernetesObject } from './chart';
 import { isBuiltIn, schemaViolation } from './kubernetes-schema';
 
-/** Enables every kind of pod. */
+/** Enables every kind of pod, except that of tls.mode=auto. */
 const allPods = {
+  tls: { mode: 'secrets' },
   backup: { enabled: true },
   zookeeper: { enabled: true },
   migration: { enabled: true, statefulSet: 'zk', replicaCount: 1 },
@@ -68,7 +69,7 @@ for (const helm of ['helm', 'helm3']) {
     const records = (aliases: readonly string[], values = {}) => {
       const dependencies = aliases.map((alias) => ({ name: 'grove', version: '*', alias }));
       writeFileSync(join(copy, 'Chart.yaml'), JSON.stringify({ apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies }));
-      return ofKind(template(copy, values, []), 'Secret');
+      return ofKind<KubernetesObject>(template(copy, values, []), 'Secret').filter((secret) => 'type' in secret);
     };
     const record = (...names: string[]) => [
       { metadata: { name: 'grove-name-cannot-change' }, type: `grove/${names.join()}`, data: { names: btoa(names.join(' ')) } },
@@ -93,11 +94,11 @@ for (const helm of ['helm', 'helm3']) {
     const render = ({ global = {}, ...values }: Record<string, unknown>, options = [AS_INSTALL]) =>
       role === 'chart' ? template(chartDirectory, { global, ...values }, options) : template(parent, { global, grove: values }, options);
 
-    it('renders repeatably, without a password or a test pod', () => {
-      const values = { backup: { enabled: true }, tls: { mode: 'cert-manager' } };
+    it.each(['auto', 'cert-manager'])('renders tls.mode=%s repeatably, without a password, a key or a test pod', (mode) => {
+      const values = { backup: { enabled: true }, tls: { mode } };
       const objects = render(values, []);
       expect(render(values, [])).toEqual(objects);
-      expect(objects.filter(({ metadata }) => metadata.name === 'grove-superuser').map((secret) => 'data' in secret)).toEqual([false]);
+      expect(objects.filter((object) => 'data' in object).map(({ metadata }) => metadata.name)).toEqual(['grove-name-cannot-change']);
       expect(pods(objects)[0]?.spec?.initContainers).toMatchObject([{ name: 'check-name' }, { name: 'generate-password' }]);
       expect(ofKind(objects, 'Pod')).toEqual([]);
     });
@@ -158,6 +159,7 @@ for (const helm of ['helm', 'helm3']) {
     it("combines the replicas' values with the chart's own", () => {
       const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [] } };
       const objects = render({
+        tls: { mode: 'disabled' },
         global: { imageRegistry: 'mirror.example' },
         image: { repository: 'own.example/grove', tag: 'v1' },
         serviceAccount: { name: 'account', annotations: { role: 'arn' } },
@@ -215,12 +217,14 @@ for (const helm of ['helm', 'helm3']) {
         { serviceAccount: { create: false, name: 'own' }, rbac: { create: false }, podDisruptionBudget: { enabled: false } },
         [],
       );
-      expect(objects.map(({ kind }) => kind)).toEqual(['Secret', 'Service', 'Service', 'StatefulSet']);
+      const kinds = ['NetworkPolicy', 'Secret', 'ConfigMap', 'Service', 'Deployment', 'StatefulSet'];
+      expect(new Set(objects.map(({ kind }) => kind))).toEqual(new Set(kinds));
+      expect(ofKind(objects, 'Deployment')).toMatchObject([{ spec: { template: { spec: { serviceAccountName: 'own' } } } }]);
     });
 
     it.each([
-      [{}, ['kubernetes.io/h2c', 'tcp', 'http', 'tcp']],
-      [{ mode: 'secrets' }, ['https', 'tls', 'http', 'tls']],
+      [{ mode: 'disabled' }, ['kubernetes.io/h2c', 'tcp', 'http', 'tcp']],
+      [{}, ['https', 'tls', 'http', 'tls']],
       [{ mode: 'secrets', allowPlaintext: { clients: true, peers: true } }, ['https', 'tcp', 'http', 'tcp']],
     ])('declares the protocols of tls=%j', (tls, expected) => {
       const services = ofKind<IService>(render({ tls, zookeeper: { enabled: true } }), 'Service');

@@ -1,5 +1,4 @@
-import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { missingWrites } from '../cluster/acknowledged-writes';
 import { newDataDirectory } from '../cluster/repository';
 import { until } from '../cluster/until';
@@ -38,7 +37,7 @@ describe('kubectl scale', () => {
   afterAll(async () => {
     await set.stop();
     await api.stop();
-    if (passed === 5) rmSync(directory, { recursive: true, force: true });
+    if (passed === 6) rmSync(directory, { recursive: true, force: true });
   });
 
   /** Waits until every replica reports exactly these members, all voting. */
@@ -67,8 +66,7 @@ describe('kubectl scale', () => {
     set.start(0);
     await until('it says what is missing', WITHIN_MS, () => set.log(0).includes('access.yaml'));
     api.behavior = 'answers';
-    await until('it waits for three', WITHIN_MS, () => readFileSync(join(set.volume(0), 'founders'), 'utf8') === '3');
-    await until('it has begun', WITHIN_MS, () => set.log(0).includes('listening'));
+    await until('it waits for three', WITHIN_MS, () => api.record?.['bootstrap'] !== undefined);
     // Simulate a cluster in which the other pods cannot be scheduled, and scale down to the one running pod.
     await set.scale(1);
     await voters(1);
@@ -135,5 +133,16 @@ describe('kubectl scale', () => {
       await voters(1);
     });
     expect(await missingWrites(set.endpoint(0), written)).toEqual([]);
+  }, 60_000);
+
+  it('starts no empty cluster after all volumes are lost, until the record is cleared', async () => {
+    await set.end(0, 'SIGKILL');
+    rmSync(set.volume(0), { recursive: true });
+    const { length } = set.log(0);
+    set.start(0);
+    await until('it names the remedy', WITHIN_MS, () => set.log(0).slice(length).includes('recover.sh'));
+    expect(await set.isReady(0)).toBe(false);
+    api.record = {};
+    await set.waitReady(0);
   }, 60_000);
 });

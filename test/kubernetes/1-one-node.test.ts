@@ -1,5 +1,5 @@
 import { inside } from './cluster/control';
-import { startClientPod, underLoad } from './load';
+import { startApplicationPod, underLoad } from './load';
 import { manual } from './manual';
 import { report, useNamespace } from './namespace';
 import { throughForwardedPort } from './port-forward';
@@ -19,32 +19,25 @@ test('the defaults install on one node, accept a write and pass `helm test`', as
   expect(await namespace.grove('get /hello', 'grove-2')).toBe('world');
 
   await namespace.grove('rm /hello');
-  const commands = notes.split('\n').filter((line) => line.startsWith('  kubectl'));
+  const commands = notes.split('\n').filter((line) => line.startsWith('  kubectl') && !line.includes('my-app'));
   expect(await namespace.run(commands.join('\n'))).toContain(await namespace.clusterId());
 });
 
 test('a rollout on one node fails no write', async () => {
-  await startClientPod(namespace);
+  await startApplicationPod(namespace);
   await underLoad(namespace, { json: true }, () => namespace.run(manual('kubernetes', 'Restart and upgrade')));
 });
 
 test('commands need only a forwarded port', async () => {
-  const forwarded = (script: string): Promise<string> => throughForwardedPort(namespace, script);
-  const output = await forwarded(manual('kubernetes', 'From your machine', 1));
+  const forwarded = (script: string): Promise<string> =>
+    throughForwardedPort(namespace, `${manual('kubernetes', 'From your machine', 1)}\n${script}`);
+  const output = await forwarded('');
   expect(output).toContain('3 of 3 replicas are up');
   for (const replica of [2, 3]) {
     await forwarded(`grove leader transfer ${replica}`);
     expect(await namespace.grove('leader')).toContain(`replica ${replica} is the leader`);
   }
   expect(await forwarded('grove status; grove top; grove sessions; grove member list')).not.toMatch(/down|unreachable/i);
-});
-
-test('TLS can be enabled later, in two rollouts but not in one', async () => {
-  const refused = await namespace.attempt('helm upgrade grove deploy/helm/grove --set tls.mode=cert-manager');
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('tls.allowPlaintext.peers=true') as string });
-  await underLoad(namespace, {}, () => namespace.run(manual('kubernetes', 'Enable TLS later', 0)));
-  await namespace.run(manual('kubernetes', 'Enable TLS later', 1));
-  expect(await namespace.grove('get /hello')).toBe('world');
 });
 
 test('a reinstallation keeps the data, and works with existing TLS Secrets', async () => {
@@ -58,5 +51,7 @@ test('a reinstallation keeps the data, and works with existing TLS Secrets', asy
 
 test('the uninstall commands remove everything', async () => {
   await namespace.run(manual('kubernetes', 'Uninstall'));
-  expect(await namespace.run('kubectl get pod,pvc,secret,service,statefulset --output name')).toBe('pod/client');
+  expect(await namespace.run('kubectl get pod,pvc,secret,configmap,service,statefulset --output name | sort | xargs')).toBe(
+    'configmap/kube-root-ca.crt pod/client secret/my-app-grove',
+  );
 });

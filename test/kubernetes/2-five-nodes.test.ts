@@ -1,6 +1,6 @@
 import { pause } from '../cluster/until';
 import { killNode, startNodes } from './cluster/control';
-import { CLIENT_NODE, startClientPod, underLoad } from './load';
+import { CLIENT_NODE, startApplicationPod, underLoad } from './load';
 import { manual } from './manual';
 import { report, useNamespace } from './namespace';
 
@@ -29,7 +29,7 @@ test('the production values spread the replicas across zones', async () => {
   const zones = await namespace.run(`kubectl get nodes ${nodes.join(' ')} --output json |
     jq '[.items[].metadata.labels["topology.kubernetes.io/zone"]] | unique | length'`);
   expect(zones).toBe('3');
-  await startClientPod(namespace);
+  await startApplicationPod(namespace);
 });
 
 test('scaling from 3 to 5 and back fails no write', async () => {

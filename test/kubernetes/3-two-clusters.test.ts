@@ -5,18 +5,21 @@ import { useNamespace } from './namespace';
 const first = useNamespace('first');
 const second = useNamespace('second');
 
+// Without TLS, nothing but the cluster ID keeps a client from the wrong cluster.
 beforeAll(async () => {
   await startNodes(5);
   await Promise.all([
-    first.run('helm install grove deploy/helm/grove --wait'),
-    second.run('helm install grove deploy/helm/grove --wait'),
+    first.run('helm install grove deploy/helm/grove --wait --set tls.mode=disabled'),
+    second.run('helm install grove deploy/helm/grove --wait --set tls.mode=disabled'),
     startClientPod(first),
     startClientPod(second),
   ]);
 });
 
 test('two releases in one namespace share no Service endpoint', async () => {
-  await underLoad(first, { json: true }, () => first.run('helm install other deploy/helm/grove --wait'));
+  await underLoad(first, { tls: false, json: true }, () =>
+    first.run('helm install other deploy/helm/grove --wait --set tls.mode=disabled'),
+  );
   for (const name of ['grove', 'other-grove']) {
     for (const service of [name, `${name}-peers`]) {
       const pods = await first.run(`kubectl get endpointslices --selector kubernetes.io/service-name=${service} --output json |
@@ -35,7 +38,7 @@ test.each(['create /mixed', 'status', 'leader transfer 2'])('`grove %s` refuses 
 });
 
 test('uninstalling one release does not disturb the other', async () => {
-  await underLoad(first, { json: true }, () =>
+  await underLoad(first, { tls: false, json: true }, () =>
     first.run(`helm uninstall other --wait
       kubectl wait --for=delete pod --selector app.kubernetes.io/instance=other-grove --timeout=1m`),
   );
@@ -44,8 +47,8 @@ test('uninstalling one release does not disturb the other', async () => {
 test("a command from another namespace moves only the addressed cluster's leader", async () => {
   const endpoint = `grove.${first.name}.svc:7410`;
   await second.grove('leader transfer 1');
-  await underLoad(second, { json: true }, () =>
-    underLoad(first, { json: true }, async () => {
+  await underLoad(second, { tls: false, json: true }, () =>
+    underLoad(first, { tls: false, json: true }, async () => {
       for (const replica of [2, 3]) {
         await second.grove(`--endpoints ${endpoint} leader transfer ${replica}`, 'client');
         expect(await first.grove('leader')).toContain(`replica ${replica} is the leader`);

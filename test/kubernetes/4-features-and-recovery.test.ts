@@ -1,5 +1,5 @@
 import { startNodes } from './cluster/control';
-import { startClientPod, underLoad } from './load';
+import { startApplicationPod, startClientPod, underLoad } from './load';
 import { manual } from './manual';
 import { useNamespace } from './namespace';
 import { throughForwardedPort } from './port-forward';
@@ -18,13 +18,13 @@ const connects = (host: string, port: number): string => `kubectl exec client --
 
 /** Checks that the cluster has three voters, its original ID and the given data, and that clients can write to it. */
 async function expectRecovered(data: string): Promise<void> {
-  await namespace.grove('--endpoints grove:7410 --tls-ca /tls/ca.crt put /recovered yes', 'client');
+  await namespace.grove('--endpoints grove:7410 --tls-ca /tls/ca.crt --auth-file /app/auth put /my-app recovered', 'client');
   // The Service works at once. For 30 s, the DNS cache can still report a pod's old address, or that the pod does not exist.
   for (const pod of ['grove-0', 'grove-1', 'grove-2']) {
     const address = await namespace.run(`kubectl get pod ${pod} --output 'jsonpath={.status.podIP}'`);
     await namespace.waitFor(`kubectl exec client -- getent hosts ${pod}.grove-peers | cut -d ' ' -f 1`, address, 40_000);
   }
-  await underLoad(namespace, { tls: true }, () => namespace.settled(3));
+  await underLoad(namespace, {}, () => namespace.settled(3));
   for (const pod of ['grove-0', 'grove-1', 'grove-2']) expect(await namespace.grove('get /hello', pod)).toBe(data);
   expect(await namespace.clusterId()).toBe(clusterId);
   expect(await namespace.run('kubectl get pods --output name')).not.toContain('recovery');
@@ -43,7 +43,7 @@ describe('with every feature enabled', () => {
     await namespace.grove('create /hello first');
     clusterId = await namespace.clusterId();
     expect(await namespace.run('kubectl get servicemonitor,prometheusrule --output name | wc -l')).toBe('2');
-    await Promise.all([startClientPod(namespace), startClientPod(outside)]);
+    await Promise.all([startApplicationPod(namespace), startClientPod(outside)]);
   });
 
   test('clients connect with TLS under every name, and authenticate with a token', async () => {
@@ -56,7 +56,7 @@ describe('with every feature enabled', () => {
   });
 
   test('commands work through a forwarded port', async () => {
-    const script = manual('kubernetes', 'From your machine', 2) + manual('kubernetes', 'From your machine', 1);
+    const script = manual('kubernetes', 'From your machine', 1);
     expect(await throughForwardedPort(namespace, script)).toContain('3 of 3 replicas are up');
   });
 
@@ -77,14 +77,14 @@ describe('with every feature enabled', () => {
   test('an upgrade keeps the generated password and fails no write', async () => {
     const credential = "kubectl get secret grove-superuser --output 'jsonpath={.data}'";
     const before = await namespace.run(credential);
-    await underLoad(namespace, { tls: true }, () =>
+    await underLoad(namespace, {}, () =>
       namespace.run('helm upgrade grove deploy/helm/grove --reset-then-reuse-values --set settings.sessions-max=2000000 --wait'),
     );
     expect(await namespace.run(credential)).toBe(before);
   });
 
   test('backups are saved to the volume and to a local file', async () => {
-    await underLoad(namespace, { tls: true }, async () => {
+    await underLoad(namespace, {}, async () => {
       expect(await namespace.run(manual('backup', 'Kubernetes', 0))).toContain('.backup');
       await namespace.run(manual('backup', 'Kubernetes', 1), { cwd: namespace.directory });
     });

@@ -1,5 +1,5 @@
 import { startNodes } from './cluster/control';
-import { startClientPod, underLoad, version } from './load';
+import { startApplicationPod, startClientPod, underLoad, version } from './load';
 import { manual } from './manual';
 import { useNamespace, type Namespace } from './namespace';
 
@@ -38,10 +38,14 @@ describe('`helm template | kubectl apply`', () => {
   });
 
   test("lets HTTP clients read under the Services' names", async () => {
+    const password = await namespace.grove('access user add reader');
+    await namespace.grove('access grant /hello user:reader read');
     const hosts = [`grove.${namespace.name}`, 'grove-1.grove-peers', `grove-1.grove-peers.${namespace.name}`];
     for (const host of hosts) {
-      const program = `fetch('http://${host}:7410/v1/nodes/hello').then((response) => response.text()).then(console.log)`;
-      expect(await namespace.run(`kubectl exec grove-0 -- node -e "${program}"`)).toBe('world');
+      const program = `fetch('https://${host}:7410/v1/nodes/hello', { headers: { authorization: 'Basic ' + btoa('reader:${password}') } }).then((response) => response.text()).then(console.log)`;
+      expect(await namespace.run(`kubectl exec grove-0 -- env NODE_EXTRA_CA_CERTS=/etc/grove/client-tls/ca.crt node -e "${program}"`)).toBe(
+        'world',
+      );
     }
   });
 
@@ -49,13 +53,13 @@ describe('`helm template | kubectl apply`', () => {
     const refused = await namespace.attempt(apply('--set fullnameOverride=renamed,resources.requests.cpu=10m'));
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('name-cannot-change') as string });
     await namespace.waitFor('kubectl logs renamed-0 --container check-name | grep -c "The release has: grove."', '1');
-    await namespace.run('kubectl delete all,pvc --selector app.kubernetes.io/instance=renamed');
+    await namespace.run('kubectl delete all,pvc,configmap --selector app.kubernetes.io/instance=renamed');
     expect(await namespace.grove('get /hello')).toBe('world');
   });
 
   test('changes the password without a failed write', async () => {
     const previous = await namespace.run(credential);
-    await startClientPod(namespace);
+    await startApplicationPod(namespace);
     await namespace.run(manual('kubernetes', PASSWORD_CHANGE, 0));
     await underLoad(namespace, { json: true }, () => namespace.run(apply('--set superuser.existingSecret=grove-superuser-2')));
     expect(await isSuperuser(namespace, previous)).toBe(false);
@@ -128,7 +132,7 @@ describe.each([
     const before = [await run(credential), await namespace.clusterId()];
     await expect(run(`${UPGRADE} ${reuse} --set fullnameOverride=renamed`)).rejects.toThrow('set fullnameOverride=grove.');
     await startClientPod(namespace);
-    await underLoad(namespace, { tls: true }, async () => {
+    await underLoad(namespace, {}, async () => {
       await run(`${UPGRADE} ${reuse} --set image.tag= --wait`);
       await namespace.grove('member raise');
     });
@@ -139,9 +143,7 @@ describe.each([
 
   test('changes its password, and rolls that back', async () => {
     const previous = await run(credential);
-    await underLoad(namespace, { tls: true }, () =>
-      run(manual('kubernetes', PASSWORD_CHANGE, 0) + manual('kubernetes', PASSWORD_CHANGE, 1)),
-    );
+    await underLoad(namespace, {}, () => run(manual('kubernetes', PASSWORD_CHANGE, 0) + manual('kubernetes', PASSWORD_CHANGE, 1)));
     expect(await isSuperuser(namespace, previous)).toBe(false);
     await expectOperable(namespace);
     await run('helm rollback grove --wait');
@@ -151,7 +153,7 @@ describe.each([
   test('requests larger volumes without restarting a pod', async () => {
     const before = await run(podIds);
     await run(`kubectl patch storageclass local --patch '{"allowVolumeExpansion": true}'`);
-    await underLoad(namespace, { tls: true }, () => run(manual('kubernetes', 'Grow the volumes')));
+    await underLoad(namespace, {}, () => run(manual('kubernetes', 'Grow the volumes')));
     await namespace.settled(3);
     expect(await run("kubectl get statefulset grove --output 'jsonpath={..requests.storage}{..storageClassName}'")).toBe('50Gi');
     expect(await run(podIds)).toBe(before);

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { spawnInside } from './cluster/control';
+import { manual } from './manual';
 import { report, type Namespace } from './namespace';
 
 export const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { readonly version: string };
@@ -14,6 +15,7 @@ export const CLIENT_NODE = 'node1';
 export interface LoadOptions {
   /** Name of the installation. Default: grove. */
   readonly name?: string;
+  /** Default: true. */
   readonly tls?: boolean;
   /** Also write with JSON calls that are never retried. Only graceful operations can be expected not to fail these. */
   readonly json?: boolean;
@@ -28,14 +30,20 @@ interface WriterResult {
   readonly slowestMs: number;
 }
 
-/** Starts the pod `client`, with a service account token in /token and, if the Secret exists, the client CA in /tls. */
+/** Creates the user `my-app` as the manual does, and starts the client pod with its password. */
+export async function startApplicationPod(namespace: Namespace): Promise<void> {
+  await namespace.run(manual('kubernetes', 'Connect an application'));
+  await startClientPod(namespace);
+}
+
+/** Starts the pod `client`, with a service account token in /token. If their Secrets exist, /tls has `ca.crt` and /app has `auth`. */
 export async function startClientPod(namespace: Namespace): Promise<void> {
   const container = {
     name: 'client',
     image: `grove:${version}`,
     command: ['tini', '--', 'sleep', 'infinity'],
     resources: { requests: { cpu: '100m' } },
-    volumeMounts: ['token', 'tls'].map((name) => ({ name, mountPath: `/${name}` })),
+    volumeMounts: ['token', 'tls', 'app'].map((name) => ({ name, mountPath: `/${name}` })),
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
   const spec = {
@@ -44,6 +52,7 @@ export async function startClientPod(namespace: Namespace): Promise<void> {
     containers: [container],
     volumes: [
       { name: 'token', projected: { sources: [{ serviceAccountToken: { audience: 'grove', path: 'token' } }] } },
+      { name: 'app', secret: { secretName: 'my-app-grove', optional: true } },
       { name: 'tls', secret: { secretName: 'grove-client-tls', optional: true, items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
     ],
   };
@@ -54,7 +63,8 @@ export async function startClientPod(namespace: Namespace): Promise<void> {
 
 /** Runs an operation while the client pod writes, and checks that no write failed, was lost or was applied twice. */
 export async function underLoad(namespace: Namespace, options: LoadOptions, operation: () => Promise<unknown>): Promise<void> {
-  const load = spawnInside(namespace.script(`kubectl exec --stdin client -- node /tmp/writers.cjs '${JSON.stringify(options)}'`));
+  const trust = options.tls === false ? '' : 'env NODE_EXTRA_CA_CERTS=/tls/ca.crt';
+  const load = spawnInside(namespace.script(`kubectl exec --stdin client -- ${trust} node /tmp/writers.cjs '${JSON.stringify(options)}'`));
   let stdout = '';
   let stderr = '';
   load.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

@@ -80,6 +80,13 @@ export class Namespace {
     return this.run(`kubectl exec ${pod} -- node -e "${program}" | jq -r .clusterId`);
   }
 
+  /** Returns what a refused upgrade must not change: the StatefulSet's generation, and the pods. */
+  revision(): Promise<string> {
+    return this.run(
+      "kubectl get statefulset/grove pod/grove-0 pod/grove-1 pod/grove-2 --output 'jsonpath={..metadata.uid} {..generation}'",
+    );
+  }
+
   nodeOf(pod: string): Promise<string> {
     return this.run(`kubectl get pod ${pod} --output 'jsonpath={.spec.nodeName}'`);
   }

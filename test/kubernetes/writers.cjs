@@ -2,21 +2,24 @@
  * Runs in a pod of Grove's image. Each client writes its own znode ten times a second until standard input ends. Prints "writing" once
  * the clients are connected, and finally one line of JSON. The argument is the JSON form of `LoadOptions` in load.ts.
  */
-const { readFileSync } = require('node:fs');
+const { existsSync, readFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
 const { setTimeout: pause } = require('node:timers/promises');
 
 // The package that is installed in the image.
 const { connect } = createRequire('/usr/local/lib/')('grovekeeper');
 
-const { name = 'grove', tls = false, json = false } = JSON.parse(process.argv[2]);
+const { name = 'grove', tls = true, json = false } = JSON.parse(process.argv[2]);
+const credential = existsSync('/app/auth') ? readFileSync('/app/auth', 'utf8').replace('password:', '') : null;
 let isStopping = false;
 process.stdin.on('end', () => (isStopping = true)).resume();
 
 /** A session never reconnects as a new one, so an expired session shows as failed writes. */
 async function sessionWriter(endpoints) {
-  const client = await connect({ endpoints, ...(tls ? { tls: { ca: readFileSync('/tls/ca.crt') } } : {}) });
-  const path = `/load-${Math.random().toString(36).slice(2)}`;
+  const auth = credential === null ? [] : [{ scheme: 'password', credential }];
+  const client = await connect({ endpoints, auth, ...(tls ? { tls: { caFile: '/tls/ca.crt' } } : {}) });
+  const path = `/my-app/load-${Math.random().toString(36).slice(2)}`;
+  await client.put('/my-app', '');
   await client.create(path, '');
   return {
     path,
@@ -32,8 +35,10 @@ async function sessionWriter(endpoints) {
 async function jsonWriter() {
   const { path, applied } = await sessionWriter([`${name}:7410`]);
   const write = async () => {
-    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ path }) };
-    const url = `http://${name}:7410/grove.v1.CoordinationService/SetData`;
+    const headers = { 'content-type': 'application/json' };
+    if (credential !== null) headers.authorization = `Basic ${Buffer.from(credential).toString('base64')}`;
+    const request = { method: 'POST', headers, body: JSON.stringify({ path }) };
+    const url = `${tls ? 'https' : 'http'}://${name}:7410/grove.v1.CoordinationService/SetData`;
     const response = await fetch(url, { ...request, signal: AbortSignal.timeout(10_000) });
     const text = await response.text();
     if (!response.ok) throw new Error(text);

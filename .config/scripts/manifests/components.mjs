@@ -2,15 +2,14 @@
 import { placeholderNamespace, render } from './render.mjs';
 import { patchBetween } from './strategic-merge.mjs';
 
-export const superuserSetting = 'superuser.existingSecret=grove-superuser';
-export const backupSettings = [superuserSetting, 'backup.enabled=true'];
+export const backupSettings = ['backup.enabled=true'];
 
 /** Components are compared with the backup enabled, so that they also patch its CronJob. */
 const components = {
   zookeeper: { setting: 'zookeeper.enabled=true' },
-  superuser: { setting: superuserSetting, baseline: [] },
   'backup-alert': { setting: 'settings.scheduled-backup-max-age-hours=26', baseline: [] },
   'service-account-tokens': { setting: 'serviceAccountTokens.enabled=true' },
+  insecure: { setting: 'tls.mode=disabled' },
   tls: { setting: 'tls.mode=secrets' },
   'cert-manager': { setting: 'tls.mode=cert-manager' },
   monitoring: { setting: 'monitoring.enabled=true' },
@@ -45,15 +44,21 @@ function fileOf({ kind, metadata, spec }) {
   return `${kind.replace(/(?<=.)[A-Z]/g, '-$&').toLowerCase()}${suffix}.yaml`;
 }
 
+/** @type {(settings: readonly string[]) => import('./render.mjs').KubernetesObject[]} */
+const objectsOf = (settings) => render(settings).map(({ object }) => object);
+
+/** @type {<T extends import('./render.mjs').KubernetesObject>(objects: readonly T[], object: T) => T | undefined} */
+const counterpart = (objects, { kind, metadata }) => objects.find((each) => each.kind === kind && each.metadata.name === metadata.name);
+
 /** @returns {Generator<[path: string, documents: object[]]>} */
 export function* componentFiles() {
   for (const [name, { setting, baseline = backupSettings }] of Object.entries(components)) {
-    const before = render(baseline).map(({ object }) => object);
+    const [before, after] = [baseline, [...baseline, setting]].map(objectsOf);
     const added = [];
     const patches = [];
-    for (const { object } of render([...baseline, setting])) {
+    for (const object of after) {
       const { apiVersion, kind, metadata } = object;
-      const previous = before.find((each) => each.kind === kind && each.metadata.name === metadata.name);
+      const previous = counterpart(before, object);
       const patch = patchBetween(previous, object);
       if (previous === undefined) added.push(object);
       else if (patch !== undefined) {
@@ -62,6 +67,12 @@ export function* componentFiles() {
         patches.push({ path, target: { kind, name: metadata.name } });
         yield [`overlays/${name}/${path}`, [{ apiVersion, kind, metadata: { name: metadata.name }, ...patch }]];
       }
+    }
+    for (const { apiVersion, kind, metadata } of before.filter((object) => counterpart(after, object) === undefined)) {
+      // The default NetworkPolicy stays for the component network-policy to patch. By itself, it selects no pod in other TLS modes.
+      if (kind === 'NetworkPolicy') continue;
+      const target = { kind, name: metadata.name };
+      patches.push({ patch: JSON.stringify({ $patch: 'delete', apiVersion, kind, metadata: { name: metadata.name } }), target });
     }
     const files = [...new Set(added.map(fileOf))];
     for (const file of files) yield [`overlays/${name}/${file}`, added.filter((object) => fileOf(object) === file)];

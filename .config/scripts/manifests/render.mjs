@@ -48,6 +48,7 @@ export function render(settings) {
   const options = ['--namespace', placeholderNamespace, '--skip-tests', '--values', '-', ...settings.flatMap((each) => ['--set', each])];
   const text = execFileSync('helm', ['template', 'grove', chart, ...options], { input: JSON.stringify(manifestValues), encoding: 'utf8' });
   return text
+    .replaceAll('set-tls.mode=disabled', 'add-the-component-insecure')
     .split(/^---\n# Source: grove\/templates\//m)
     .slice(1)
     .flatMap((source) => {

@@ -1,4 +1,4 @@
-/** Computes the strategic merge patch that turns one Kubernetes object into another. Supports additions and changes, but no removals. */
+/** Computes the strategic merge patch that turns one Kubernetes object into another. */
 import { isDeepStrictEqual } from 'node:util';
 
 /** The fields that identify a list item, in order of precedence. */
@@ -18,18 +18,15 @@ function isRecord(value) {
  * @returns {unknown[]}
  */
 function listPatch(before, after) {
-  const patches = [];
-  let matched = 0;
-  for (const item of after) {
-    const key = isRecord(item) ? mergeKeys.find((each) => each in item) : undefined;
-    if (key === undefined) throw new Error(`cannot merge a list item without a key: ${JSON.stringify(item)}`);
-    const previous = before.find((each) => isRecord(each) && each[key] === item[key]);
-    if (previous !== undefined) matched += 1;
-    const patch = patchBetween(previous, item);
-    if (patch !== undefined) patches.push({ [key]: item[key], ...patch });
-  }
-  if (matched < before.length) throw new Error(`cannot remove a list item from ${JSON.stringify(before)}`);
-  return patches;
+  const key = mergeKeys.find((each) => [...before, ...after].every((item) => isRecord(item) && each in item));
+  if (key === undefined) throw new Error(`cannot merge a list without a key: ${JSON.stringify(after)}`);
+  const counterpart = (list, item) => list.find((each) => each[key] === item[key]);
+  const changed = after.flatMap((item) => {
+    const patch = patchBetween(counterpart(before, item), item);
+    return patch === undefined ? [] : [{ [key]: item[key], ...patch }];
+  });
+  const removed = before.filter((item) => counterpart(after, item) === undefined);
+  return [...changed, ...removed.map((item) => ({ [key]: item[key], $patch: 'delete' }))];
 }
 
 /**
@@ -41,8 +38,6 @@ export function patchBetween(before, after) {
   if (isDeepStrictEqual(before, after)) return undefined;
   if (Array.isArray(before) && Array.isArray(after)) return listPatch(before, after);
   if (!isRecord(before) || !isRecord(after)) return after;
-  const removed = Object.keys(before).find((field) => !(field in after));
-  if (removed !== undefined) throw new Error(`cannot remove the field ${removed}`);
-  const fields = Object.entries(after).map(([field, value]) => [field, patchBetween(before[field], value)]);
+  const fields = Object.keys({ ...after, ...before }).map((field) => [field, patchBetween(before[field], after[field] ?? null)]);
   return Object.fromEntries(fields.filter(([, patch]) => patch !== undefined));
 }

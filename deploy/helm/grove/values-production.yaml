@@ -4,7 +4,5 @@ spreadAcrossZones: true
 resources:
   requests: { cpu: "1", memory: 1Gi }
   limits: { memory: 2Gi }
-superuser:
-  enabled: true
 backup:
   enabled: true

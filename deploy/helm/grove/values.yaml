@@ -63,7 +63,7 @@ serviceAccount:
   # For workload identity, such as eks.amazonaws.com/role-arn.
   annotations: {}
 rbac:
-  # If false, grant the Role in templates/access.yaml yourself. The cluster cannot bootstrap without it.
+  # If false, grant the Roles in templates/access.yaml and templates/certificate-keeper.yaml yourself.
   create: true
 podDisruptionBudget:
   enabled: true
@@ -73,7 +73,7 @@ zookeeper:
   enabled: false
   # Four-letter-word commands, which need no authentication. Solr's status page calls ruok, mntr and conf.
   fourLetterWords: [srvr, isro, ruok, mntr, conf]
-  # A second ZooKeeper port that accepts only TLS (ZooKeeper's secureClientPort), such as 2281. Requires tls.mode. 0 disables it.
+  # A second ZooKeeper port that accepts only TLS (ZooKeeper's secureClientPort), such as 2281. Requires TLS. 0 disables it.
   tlsPort: 0
   # A port for the AdminServer commands, such as 8080. 0 disables it; the commands are always available on port 7430.
   adminPort: 0
@@ -83,7 +83,7 @@ zookeeper:
 # Replacing a ZooKeeper StatefulSet in the same namespace (docs/operations/migrating-on-kubernetes.md).
 migration:
   # Keep the ZooKeeper ports closed until the migration has finished, and run a pod NAME-reader-N that mounts the volumes of each ZooKeeper
-  # pod. Requires zookeeper.enabled and a superuser.
+  # pod. Requires zookeeper.enabled, a superuser, and another tls.mode than auto.
   enabled: false
   # Name and replica count of ZooKeeper's StatefulSet.
   statefulSet: ""
@@ -98,11 +98,15 @@ migration:
   # preferred: the readers also start while ZooKeeper has no pods, as before `grove migrate back`.
   affinity: required
 
+# With TLS, a new cluster has a superuser and a closed access policy.
 tls:
-  # disabled:     no encryption.
-  # cert-manager: cert-manager issues and renews the certificates, from two private CAs that the chart creates.
+  # auto:         the Deployment NAME-certificates creates two private CAs, and issues and renews the certificates.
+  # cert-manager: cert-manager does that.
   # secrets:      use the existing Secrets named below, each with tls.crt, tls.key and ca.crt.
-  mode: disabled
+  # disabled:     no encryption, and a new cluster is open to anyone who can reach it.
+  mode: auto
+  # The lifetime of the certificates in the mode auto. They are renewed after half of it.
+  lifetimeDays: 90
   # Default: NAME-client-tls. The certificate must be valid for NAME, the client Service.
   clientSecret: ""
   # Default: NAME-peer-tls. The certificate must be valid for NAME-0.NAME-peers, NAME-1.NAME-peers and so on.
@@ -114,18 +118,19 @@ tls:
   allowPlaintext:
     clients: false
     peers: false
-  # Additional DNS names for the client certificate that cert-manager issues.
+  # Additional DNS names for the client certificate in the modes auto and cert-manager.
   extraDnsNames: []
   # Your cert-manager issuer for the client port, such as { kind: ClusterIssuer, name: company }. It must sign cluster-internal names and
   # provide ca.crt, which ACME issuers do not. Peers keep their private CA, because any certificate from that CA can act as a replica.
   issuerRef: {}
-  # Reject TLS clients that have no certificate from the client CA.
+  # Reject TLS clients that have no certificate from the client CA. Requires the mode cert-manager or secrets.
   requireClientCertificates: false
   # The client certificate (tls.crt and tls.key) of backups, `helm test` and `kubectl exec`. With cert-manager, the default is NAME-cli-tls.
   cliSecret: ""
 
+# The superuser `admin` gets a random password, in the Secret NAME-superuser. The Secret is kept on uninstall.
 superuser:
-  # Create the superuser `admin` with a random password, in the Secret NAME-superuser. The Secret is kept on uninstall.
+  # Create the superuser even with tls.mode=disabled.
   enabled: false
   # Use this Secret instead, with the keys `digest` (USER:HASH) and `credential` (digest:USER:PASSWORD). Implies `enabled`.
   existingSecret: ""
@@ -174,7 +179,8 @@ monitoring:
 
 networkPolicy:
   # Allow ingress only from clients, other replicas and Prometheus. Requires a network plugin that enforces policies.
-  enabled: false
+  # Default: true with tls.mode=auto.
+  enabled: null
   # NetworkPolicy peers that may connect to the client ports. Default: all pods in the namespace.
   clients:
     - podSelector: {}
@@ -219,7 +225,7 @@ schedulerName: ""
 runtimeClassName: ""
 podAnnotations: {}
 podLabels: {}
-# Overrides for the backup, test and migration pods, for example to disable a mesh's sidecar.
+# Overrides for the certificate, backup, test and migration pods, for example to disable a mesh's sidecar.
 jobs:
   podAnnotations: {}
   podLabels: {}

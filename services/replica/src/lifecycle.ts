@@ -178,7 +178,7 @@ export class Replica {
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
     for (const feature of features) await feature.beforeStores?.();
-    const options = (await this.orchestrator?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
+    const options = this.orchestrator?.bootstrapOptions(configuration.engine) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     if (stores.files !== undefined)
       this.stopDiskChecks = monitorDataDirectory(stores.files, (error) => this.fatal('data directory lost', error));

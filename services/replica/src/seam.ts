@@ -39,8 +39,8 @@ export type ListeningPorts = Readonly<Record<string, number | null>>;
 /** The platform that manages the replica's process. At most one feature has one. */
 export interface Orchestrator {
   readonly resolver: PeerResolver;
-  /** Returns the engine's options, with the initial members that the platform determines. */
-  bootstrapOptions(configured: EngineOptions): Promise<EngineOptions>;
+  /** Returns the engine's options, with the addresses that the platform determines. */
+  bootstrapOptions(configured: EngineOptions): EngineOptions;
   readScale(): Promise<Scale>;
 }
 

@@ -18,6 +18,8 @@ const withCurrentCommands = (arg: string): string => (arg === 'snapshot' ? 'back
 /** Parts of the released chart that served only earlier releases: a label, and a NetworkPolicy peer for their recovery Job. */
 const REMOVED_LABEL = 'grove/peers-of';
 const REMOVED_PEER = JSON.stringify({ podSelector: { matchLabels: { 'app.kubernetes.io/name': 'grove-recover' } } });
+/** The Role's new rule for the bootstrap record, which has an upgrade step. */
+const isAddedRule = (item: unknown): boolean => JSON.stringify((item as { resources?: unknown }).resources) === '["configmaps"]';
 /** Such a lock node is now refused. */
 const REMOVED_ALERT = '/GroveLockIgnored';
 
@@ -49,7 +51,7 @@ function comparable(value: unknown, version: string): unknown {
         }),
     );
   }
-  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER && nameOf(item) !== REMOVED_ALERT);
+  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER && nameOf(item) !== REMOVED_ALERT && !isAddedRule(item));
   const names = compared.map(nameOf);
   const items = compared.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
@@ -76,7 +78,10 @@ function render(chart: string, valuesFile: string): object {
         writeFileSync(file, values);
         const released = render(releasedProgram(ReleasedFile.chart), file);
         expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
-        expect(render(chartDirectory, file)).toMatchObject(released);
+        // The upgrade step for an installation without TLS. A mode in the values overrides it.
+        const upgradeStep = join(directory, 'upgrade-step.yaml');
+        writeFileSync(upgradeStep, 'tls: { mode: disabled }');
+        expect(render(chartDirectory, `${upgradeStep},${file}`)).toMatchObject(released);
       } finally {
         rmSync(directory, { recursive: true });
       }

@@ -76,7 +76,7 @@ annotations:
 {{- define "grove.superuserSecret" -}}
 {{- if .Values.superuser.existingSecret -}}
 {{ .Values.superuser.existingSecret }}
-{{- else if or .Values.superuser.enabled .Values.backup.enabled -}}
+{{- else if or (ne .Values.tls.mode "disabled") .Values.superuser.enabled .Values.backup.enabled -}}
 {{ include "grove.name" . }}-superuser
 {{- end -}}
 {{- end -}}
@@ -104,6 +104,33 @@ annotations:
 {{- if and $isNeeded (ne .Values.tls.mode "disabled") -}}
 {{ .Values.tls.cliSecret | default (printf "%s-cli-tls" (include "grove.name" .)) }}
 {{- end -}}
+{{- end -}}
+
+{{/* The DNS names of a certificate, as YAML. Takes a list of the root context, the side (client or peer) and the namespace. */}}
+{{- define "grove.dnsNames" -}}
+{{- $ := index . 0 -}}
+{{- $name := include "grove.name" $ -}}
+{{- $namespace := index . 2 -}}
+{{- if eq (index . 1) "client" }}
+- {{ $name | quote }}
+- localhost
+{{- range list $namespace (printf "%s.svc" $namespace) (printf "%s.svc.%s" $namespace $.Values.clusterDomain) }}
+- "{{ $name }}.{{ . }}"
+- "*.{{ $name }}-peers.{{ . }}"
+{{- end }}
+{{- range $.Values.tls.extraDnsNames }}
+- {{ . | quote }}
+{{- end }}
+{{- end }}
+{{- /* Listed individually, because clients reject a wildcard that is followed by only one label. */}}
+{{- range until 9 }}
+- {{ $name }}-{{ . }}.{{ $name }}-peers
+{{- end }}
+{{- end -}}
+
+{{/* Not empty if the NetworkPolicy is enabled by default, and not by a value. */}}
+{{- define "grove.hasDefaultNetworkPolicy" -}}
+{{- if and (eq .Values.tls.mode "auto") (kindIs "invalid" .Values.networkPolicy.enabled) }}true{{ end -}}
 {{- end -}}
 
 {{/* The enabled ZooKeeper ports by name, as YAML. A port's setting is NAME-port. */}}

@@ -3,6 +3,7 @@
 {{- $ := index . 0 -}}
 {{- $jobs := ternary dict $.Values.jobs (eq (index . 1) "grove") | default dict -}}
 {{- $selector := set (include "grove.selector" $ | fromYaml) "app.kubernetes.io/name" (index . 1) -}}
+{{- if and (eq (index . 1) "grove") (eq $.Values.tls.mode "auto") }}{{ $_ := set $selector "grove/tls" "auto" }}{{ end -}}
 labels:
   {{- include "grove.overlay" (list $.Values.commonLabels $.Values.podLabels $jobs.podLabels $selector) | nindent 2 }}
 {{- with include "grove.overlay" (list $.Values.commonAnnotations $.Values.podAnnotations $jobs.podAnnotations (index (append . dict) 2)) }}

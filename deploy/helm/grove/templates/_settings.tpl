@@ -41,6 +41,9 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- if not (include "grove.peerTlsSecret" .) -}}
+{{- $_ := set $fixed "insecure" true -}}
+{{- end -}}
 {{- if .Values.tls.requireClientCertificates -}}
 {{- $_ := set $fixed "client-tls-require" true -}}
 {{- end -}}

@@ -7,7 +7,7 @@
 {{- end -}}
 {{- end -}}
 {{- if and $zookeeper.tlsPort (eq .Values.tls.mode "disabled") -}}
-{{- fail "zookeeper.tlsPort needs a certificate. Set tls.mode to cert-manager or secrets." -}}
+{{- fail "zookeeper.tlsPort needs a certificate. Remove tls.mode=disabled." -}}
 {{- end -}}
 {{- if and (eq (toString (.Values.serviceAccount).create) "false") (not (.Values.serviceAccount).name) -}}
 {{- fail "The replicas need a service account for their Role. Set serviceAccount.name to an existing one." -}}
@@ -16,8 +16,8 @@
 {{- fail "Without volumes, restarts would lose acknowledged writes. Remove persistence.enabled=false." -}}
 {{- end -}}
 {{- $tls := .Values.tls -}}
-{{- if and (or $tls.requireClientCertificates $tls.cliSecret) (eq $tls.mode "disabled") -}}
-{{- fail "Client certificates need TLS. Set tls.mode to cert-manager or secrets." -}}
+{{- if and (or $tls.requireClientCertificates $tls.cliSecret (include "grove.cliTlsSecret" .)) (has $tls.mode (list "auto" "disabled")) -}}
+{{- fail "Client certificates need an issuer. Set tls.mode to cert-manager or secrets." -}}
 {{- end -}}
 {{- if and $tls.requireClientCertificates (eq $tls.mode "secrets") (not $tls.cliSecret) -}}
 {{- fail "Backups and commands in the pods need a client certificate. Set tls.cliSecret to a Secret with tls.crt and tls.key." -}}
@@ -33,6 +33,9 @@
 {{- fail "continuousBackup.url is on the data volume, so both would be lost together. Use S3, or a shared volume from extraVolumes." -}}
 {{- end -}}
 {{- if .Values.migration.enabled -}}
+{{- if eq $tls.mode "auto" -}}
+{{- fail "ZooKeeper's clients do not trust a new CA. Set tls.mode=disabled if they use plaintext, or else provide certificates with cert-manager or secrets." -}}
+{{- end -}}
 {{- if not (include "grove.superuserSecret" .) -}}
 {{- fail "A migration needs a superuser. Set superuser.enabled=true or superuser.existingSecret." -}}
 {{- end -}}

@@ -12,7 +12,7 @@ automountServiceAccountToken: {{ any (.Values.serviceAccount).automount (.Values
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  {{- include "grove.metadata" (list . "") | nindent 2 }}
+  {{- include "grove.metadata" (list . "" (dict "name" (include "grove.roleName" .))) | nindent 2 }}
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
@@ -29,6 +29,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ $name }}-bootstrap]
+    verbs: [get, patch]
   {{- if include "grove.passwordGenerator" . }}
   - apiGroups: [""]
     resources: [secrets]
@@ -43,7 +47,7 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ $name | quote }}
+  name: {{ include "grove.roleName" . | quote }}
 subjects:
   - kind: ServiceAccount
     name: {{ include "grove.serviceAccount" . | quote }}

@@ -54,21 +54,7 @@ spec:
     labels:
       {{- $secretLabels | nindent 6 }}
   dnsNames:
-    {{- if eq $kind "client" }}
-    - {{ $name | quote }}
-    - localhost
-    {{- range list $namespace (printf "%s.svc" $namespace) (printf "%s.svc.%s" $namespace $.Values.clusterDomain) }}
-    - "{{ $name }}.{{ . }}"
-    - "*.{{ $name }}-peers.{{ . }}"
-    {{- end }}
-    {{- range $.Values.tls.extraDnsNames }}
-    - {{ . | quote }}
-    {{- end }}
-    {{- end }}
-    # Listed individually, because clients reject a wildcard that is followed by only one label.
-    {{- range until 9 }}
-    - {{ $name }}-{{ . }}.{{ $name }}-peers
-    {{- end }}
+    {{- include "grove.dnsNames" (list $ $kind $namespace) | trim | nindent 4 }}
   {{- if eq $kind "client" }}
   # For `kubectl port-forward`.
   ipAddresses: [127.0.0.1, "::1"]

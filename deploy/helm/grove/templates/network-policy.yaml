@@ -1,4 +1,4 @@
-{{- if .Values.networkPolicy.enabled -}}
+{{- if or .Values.networkPolicy.enabled (include "grove.hasDefaultNetworkPolicy" .) -}}
 {{- $name := include "grove.name" . -}}
 # Egress is unrestricted: replicas need DNS, each other, the Kubernetes API and the backup storage, whose addresses vary by cluster.
 apiVersion: networking.k8s.io/v1
@@ -9,6 +9,10 @@ spec:
   podSelector:
     matchLabels:
       {{- include "grove.selector" . | nindent 6 }}
+      {{- if include "grove.hasDefaultNetworkPolicy" . }}
+      # `kubectl apply` creates this object even if it cannot upgrade the StatefulSet, whose pods must then stay reachable.
+      grove/tls: auto
+      {{- end }}
   policyTypes: [Ingress]
   ingress:
     - from:

@@ -1,5 +1,6 @@
 {{- include "grove.checkValues" . -}}
 {{- include "grove.checkName" . -}}
+{{- include "grove.checkClients" . -}}
 {{- include "grove.checkUpgrade" . -}}
 {{- $name := include "grove.name" . -}}
 {{- $secrets := dict "client-tls" (include "grove.clientTlsSecret" .) "peer-tls" (include "grove.peerTlsSecret" .) "cli-tls" (include "grove.cliTlsSecret" .) "kerberos" .Values.zookeeper.keytabSecret -}}
@@ -29,6 +30,7 @@ spec:
       {{- else }}
       {{- include "grove.selector" . | nindent 6 }}
       {{- end }}
+    {{- include "grove.guardExpressions" . | nindent 4 }}
   template:
     metadata:
       {{- include "grove.podMetadata" (list . "grove" (dict "kubectl.kubernetes.io/default-container" "replica")) | nindent 6 }}
@@ -108,6 +110,13 @@ spec:
             secretName: {{ $secret | quote }}
             # 0440 in octal.
             defaultMode: 288
+            {{- if and (eq $.Values.tls.mode "auto") (ne $volume "kerberos") }}
+            # The pod waits until the Secret has these keys.
+            items:
+              {{- range list "tls.crt" "tls.key" "ca.crt" }}
+              - { key: {{ . }}, path: {{ . }} }
+              {{- end }}
+            {{- end }}
             {{- if and (eq $volume "cli-tls") (eq $.Values.tls.mode "secrets") (not $.Values.tls.cliSecret) }}
             # An installation that requires certificates through `settings` may lack this Secret, and the replica does not need it.
             optional: true

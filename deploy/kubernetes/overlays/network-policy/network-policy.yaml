@@ -3,43 +3,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: grove
-  labels:
-    app.kubernetes.io/instance: grove
-    app.kubernetes.io/name: grove
-    app.kubernetes.io/part-of: grove
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/name: grove
-      app.kubernetes.io/instance: grove
-  policyTypes:
-    - Ingress
-  ingress:
-    - from:
-        - podSelector:
-            matchLabels:
-              app.kubernetes.io/instance: grove
-            matchExpressions:
-              - key: app.kubernetes.io/name
-                operator: In
-                values:
-                  - grove
-                  - grove-backup
-                  - grove-test
-        - podSelector: {}
-      ports:
-        - port: 7410
-        - port: 2181
-    - from:
-        - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: grove
-              app.kubernetes.io/instance: grove
-      ports:
-        - port: 7420
-    - from:
-        - namespaceSelector:
-            matchLabels:
-              kubernetes.io/metadata.name: monitoring
-      ports:
-        - port: 7430
+      grove/tls: null

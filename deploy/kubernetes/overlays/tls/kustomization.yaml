@@ -1,20 +1,46 @@
 # Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+resources:
+  - role.yaml
 patches:
-  - path: service-peers.yaml
+  - path: role-binding.yaml
     target:
-      kind: Service
-      name: grove-peers
-  - path: service.yaml
-    target:
-      kind: Service
+      kind: RoleBinding
       name: grove
   - path: stateful-set.yaml
     target:
       kind: StatefulSet
       name: grove
-  - path: cron-job.yaml
+  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"ServiceAccount","metadata":{"name":"grove-certificates"}}'
     target:
-      kind: CronJob
-      name: grove-backup
+      kind: ServiceAccount
+      name: grove-certificates
+  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-authorities"}}'
+    target:
+      kind: Secret
+      name: grove-authorities
+  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-client-tls"}}'
+    target:
+      kind: Secret
+      name: grove-client-tls
+  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-peer-tls"}}'
+    target:
+      kind: Secret
+      name: grove-peer-tls
+  - patch: '{"$patch":"delete","apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","metadata":{"name":"grove:to-upgrade-without-tls-add-the-component-insecure"}}'
+    target:
+      kind: Role
+      name: grove:to-upgrade-without-tls-add-the-component-insecure
+  - patch: '{"$patch":"delete","apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","metadata":{"name":"grove-certificates"}}'
+    target:
+      kind: Role
+      name: grove-certificates
+  - patch: '{"$patch":"delete","apiVersion":"rbac.authorization.k8s.io/v1","kind":"RoleBinding","metadata":{"name":"grove-certificates"}}'
+    target:
+      kind: RoleBinding
+      name: grove-certificates
+  - patch: '{"$patch":"delete","apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"grove-certificates"}}'
+    target:
+      kind: Deployment
+      name: grove-certificates

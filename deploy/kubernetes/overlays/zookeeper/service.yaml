@@ -8,4 +8,4 @@ spec:
     - port: 2181
       name: zookeeper
       targetPort: zookeeper
-      appProtocol: tcp
+      appProtocol: tls

@@ -26,10 +26,10 @@ import type { Extension, Name } from '@peculiar/x509';
 
 /** Every TLS library that Grove's and ZooKeeper's clients use supports this curve. */
 const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 /** Certificates are valid from this long before they are issued, because the hosts' clocks may be behind. */
 const BACKDATING_MS = 3_600_000;
-const AUTHORITY_DAYS = 3_650;
+export const AUTHORITY_DAYS = 3_650;
 
 /** A certificate and its private key, in PEM format. */
 export interface KeyPair {
@@ -59,6 +59,13 @@ export async function createAuthority(commonName: string): Promise<KeyPair> {
   const subject = `CN=${commonName} ${keyId.keyId.slice(0, 8)}`;
   const notAfter = new Date(Date.now() + AUTHORITY_DAYS * DAY_MS);
   return { key, cert: await sign(key, { subject, issuer: subject, publicKey, notAfter, extensions: [...extensions, keyId] }) };
+}
+
+/** Returns the CA with a new validity period. It keeps its key and name, so the old and the new CA certificate verify the same certificates. */
+export async function renewAuthority({ cert, key }: KeyPair): Promise<KeyPair> {
+  const { subjectName: subject, publicKey, extensions } = new X509Certificate(cert);
+  const notAfter = new Date(Date.now() + AUTHORITY_DAYS * DAY_MS);
+  return { key, cert: await sign(key, { subject, issuer: subject, publicKey, notAfter, extensions }) };
 }
 
 export async function issue(authority: KeyPair, { commonName, names, usages, days }: CertificateRequest): Promise<KeyPair> {

@@ -13,8 +13,8 @@ export interface StatefulSet extends Options<'statefulSet'>, Tuning<'statefulSet
   /** The headless Service that provides the pods' DNS names. */
   readonly service: string;
   /**
-   * True if this pod is responsible for bootstrapping the cluster. The pod bootstraps the cluster after all pods have reported empty data
-   * directories.
+   * True if this pod is responsible for bootstrapping the cluster. The pod does so if the bootstrap record allows it, after all pods
+   * have reported empty data directories.
    */
   readonly forms: boolean;
   readonly peerPort: number;

@@ -8,9 +8,9 @@ export interface Reply {
 }
 
 /**
- * Sends a GET request with a timeout and a response size limit. Uses TLS unless `options.protocol` is `http:`. Does not follow redirects.
+ * Sends a request, by default GET, with a timeout and a response size limit. Uses TLS unless `options.protocol` is `http:`. Does not follow redirects.
  */
-export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: number): Promise<Reply> {
+export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: number, body?: string): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const request = options.protocol === 'http:' ? plainRequest : tlsRequest;
@@ -26,6 +26,6 @@ export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: nu
       response.once('end', () => resolve({ code: response.statusCode ?? 0, body: Buffer.concat(parts) }));
     });
     sent.once('error', (error) => reject(signal.aborted ? new Error(`timed out after ${timeoutMs} ms`) : error));
-    sent.end();
+    sent.end(body);
   });
 }

@@ -16,17 +16,18 @@ export type ApiResult =
 
 /** Maximum size of the API response. A StatefulSet or a pod is typically tens of KiB, mostly `managedFields`. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
-const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1', namespaces: '/api/v1' } as const;
+const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1', configmaps: '/api/v1', namespaces: '/api/v1' } as const;
 
 /**
  * Reads one object in the pod's namespace from the Kubernetes API, with the pod's service account. Never rejects. For `namespaces`, it
- * reads the pod's namespace itself and ignores `name`.
+ * reads the pod's namespace itself and ignores `name`. With `patch`, it first applies that JSON merge patch to the object.
  */
-export async function getObject(
+export async function requestObject(
   { api, accountDir }: Pick<StatefulSet, 'api' | 'accountDir'>,
   resource: keyof typeof GROUPS,
   name: string,
   timeoutMs: number,
+  patch?: Fields,
 ): Promise<ApiResult> {
   let account: readonly string[];
   try {
@@ -39,9 +40,10 @@ export async function getObject(
   const ca = trustAnchors(Buffer.from(bundle));
   const namespacePath = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}`;
   const path = resource === 'namespaces' ? namespacePath : `${namespacePath}/${resource}/${encodeURIComponent(name)}`;
-  const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
+  const headers = { authorization: `Bearer ${token}`, accept: 'application/json', 'content-type': 'application/merge-patch+json' };
+  const options = { ...api, ...apiServerIdentity(api.host), method: patch === undefined ? 'GET' : 'PATCH', path, ca, headers };
   try {
-    const { code, body } = await httpGet({ ...api, ...apiServerIdentity(api.host), path, ca, headers }, timeoutMs, BODY_BYTES_MAX);
+    const { code, body } = await httpGet(options, timeoutMs, BODY_BYTES_MAX, patch && JSON.stringify(patch));
     return { type: 'response', code, body: fieldsOf(parsed(body.toString())), namespace };
   } catch (error) {
     return { type: 'failure', problem: `the Kubernetes API at ${api.host}:${api.port} is unreachable (${textOf(error)})` };

@@ -29,7 +29,6 @@ export function kubernetesFeature({ configuration, clock, logger, availabilityOf
     logger,
     clientAddresses: new ClientAddresses(statefulSet, readNamespace(statefulSet), client.tls),
     isReachable: async (replica, address) => (await availabilityOf(replica, address)) !== null,
-    restart: () => process.kill(process.pid, 'SIGTERM'),
     nowMs,
   });
   return {

@@ -5,6 +5,7 @@ import type { Membership, MembershipChange } from '@grove/wire';
 import { isPodAddress, podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
 import { OWN_CALL } from '../peers/member-addresses';
 import type { ClientAddresses } from './client-address';
+import { Initializer } from './initializer';
 import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 import type { PodVolume } from './pod-volume';
 import { ReplicaCounter } from './replica-count';
@@ -16,17 +17,9 @@ export interface ReconcilerDeps {
   readonly logger: Logger;
   /** Returns true if the given replica responds at the address. */
   isReachable(replica: number, peerAddress: string): Promise<boolean>;
-  /** Shuts down gracefully so that the kubelet restarts the process. */
-  restart(): void;
   readonly nowMs: () => number;
 }
 
-/**
- * How long the first pod tries to read the StatefulSet's replica count, which it needs to bootstrap the cluster. If the lookup times out,
- * the pod waits to join an existing cluster instead.
- */
-const BOOTSTRAP_LOOKUP_MS = 3_000;
-const BOOTSTRAP_RETRY_MS = 250;
 /**
  * Number of consecutive Kubernetes API failures before a warning is logged, so that a restart of the API server does not cause a warning.
  */
@@ -44,33 +37,23 @@ const NO_CHANGE: MembershipChange = { version: null, joining: [], leaving: [], m
  */
 export class MembershipReconciler {
   private readonly counter: ReplicaCounter;
+  private readonly initializer: Initializer;
   private readonly replica: number;
   private engine: EngineApi | null = null;
   private timer: NodeJS.Timeout | null = null;
   private isReconciling = false;
-  private mayBootstrap = true;
   private failures = 0;
   private leaderlessChecks = 0;
   private refusal = '';
 
   constructor(private readonly deps: ReconcilerDeps) {
     this.counter = new ReplicaCounter(deps.statefulSet);
+    this.initializer = new Initializer(deps.statefulSet, deps.logger, deps.nowMs);
     this.replica = deps.statefulSet.ordinal + 1;
   }
 
-  /** Returns this pod's engine options. The first pod bootstraps the cluster with the StatefulSet's current replica count. */
-  async bootstrapOptions(configured: EngineOptions): Promise<EngineOptions> {
-    const options = { ...configured, isPod: true, initialMembers: this.advertised(configured.initialMembers) };
-    const { statefulSet, volume, nowMs } = this.deps;
-    if (!statefulSet.forms) return options;
-    const untilMs = nowMs() + BOOTSTRAP_LOOKUP_MS;
-    while (volume.initialMemberCount === 0 && nowMs() < untilMs) {
-      volume.initialMemberCount = (await this.readDesiredCount()) ?? 0;
-      if (volume.initialMemberCount === 0) await pause(BOOTSTRAP_RETRY_MS);
-    }
-    const initialCount = volume.initialMemberCount ?? 0;
-    if (initialCount === 0) return options;
-    return { ...options, initialMembers: this.advertised(podsAsMembers(statefulSet, initialCount)), joinsOnly: false, form: true };
+  bootstrapOptions(configured: EngineOptions): EngineOptions {
+    return { ...configured, isPod: true, initialMembers: this.advertised(configured.initialMembers) };
   }
 
   private advertised(pods: EngineOptions['initialMembers']): EngineOptions['initialMembers'] {
@@ -80,6 +63,7 @@ export class MembershipReconciler {
   start(engine: EngineApi): void {
     this.engine = engine;
     this.timer = setInterval(() => void this.reconcile(), this.deps.statefulSet.intervalMs);
+    void this.reconcile();
   }
 
   stop(): void {
@@ -142,9 +126,8 @@ export class MembershipReconciler {
     if (this.isReconciling || engine === null) return;
     this.isReconciling = true;
     try {
-      if (engine.lineage !== null || engine.hasFoundCluster) this.disableBootstrap();
-      if (engine.lineage === null) await this.recheckBootstrapCount();
-      else {
+      await this.initializer.check(engine, () => this.desiredPods());
+      if (engine.lineage !== null) {
         const { role, leader } = engine.status();
         this.leaderlessChecks = leader === 0 ? this.leaderlessChecks + 1 : 0;
         if (role === 'leader') while (await this.reconcileAsLeader(engine));
@@ -161,13 +144,9 @@ export class MembershipReconciler {
     }
   }
 
-  /**
-   * Records on disk that a cluster exists, so that this pod never bootstraps a second cluster after a restart, even if no peer responds.
-   */
-  private disableBootstrap(): void {
-    if (!this.mayBootstrap) return;
-    this.mayBootstrap = false;
-    this.deps.volume.initialMemberCount = null;
+  private async desiredPods(): Promise<EngineOptions['initialMembers'] | null> {
+    const count = await this.readDesiredCount();
+    return count === null ? null : this.advertised(podsAsMembers(this.deps.statefulSet, count));
   }
 
   /** Makes one membership change as the leader. Returns true if the change succeeded, in which case a further change may be needed. */
@@ -226,21 +205,6 @@ export class MembershipReconciler {
     if (ok) logger.log('info', "updated this replica's client address", { from: own.clientAddress, to: clientAddress });
   }
 
-  /**
-   * While the cluster is not yet bootstrapped, restarts the process if the StatefulSet's replica count has decreased or was unknown at
-   * startup. Without the restart, bootstrap would wait forever for pods that no longer exist.
-   */
-  private async recheckBootstrapCount(): Promise<void> {
-    const { statefulSet, volume, logger, restart } = this.deps;
-    const { initialMemberCount } = volume;
-    if (!this.mayBootstrap || !statefulSet.forms || initialMemberCount === null) return;
-    const desiredCount = await this.readDesiredCount();
-    if (desiredCount === null || this.engine?.lineage !== null || (initialMemberCount !== 0 && desiredCount >= initialMemberCount)) return;
-    volume.initialMemberCount = desiredCount;
-    logger.log('info', "restarting to bootstrap the cluster with the StatefulSet's current replica count", { replicas: desiredCount });
-    restart();
-  }
-
   private async logMissingQuorum(engine: EngineApi): Promise<void> {
     const { logger, statefulSet } = this.deps;
     const voters = engine
@@ -270,7 +234,7 @@ export class MembershipReconciler {
     this.failures += 1;
     if (this.failures === FAILURES_BEFORE_WARNING) {
       const effect =
-        !this.mayBootstrap || this.deps.volume.initialMemberCount === null
+        this.engine?.lineage !== null
           ? 'The cluster keeps its current members and ignores kubectl scale until this is fixed'
           : 'The cluster cannot bootstrap until this is fixed';
       logger.log('warn', `${count.problem}. ${effect}`);

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerResolver } from '../configuration/configuration';
 import { podHost, PODS_MAX, type StatefulSet } from '../configuration/stateful-set';
-import { fieldsOf, getObject, isDenied, isNotFound, readNamespace, type ApiResult } from './api-request';
+import { fieldsOf, requestObject, isDenied, isNotFound, readNamespace, type ApiResult } from './api-request';
 
 /** How long a dial waits for the API. It leaves most of Identify's timeout for DNS and the connection. */
 const WAIT_MS = 250;
@@ -66,7 +66,7 @@ export class PodResolver implements PeerResolver {
   }
 
   private async refresh(name: string, pod: PodState): Promise<void> {
-    const result = await getObject(this.statefulSet, 'pods', name, TIMEOUT_MS);
+    const result = await requestObject(this.statefulSet, 'pods', name, TIMEOUT_MS);
     pod.addresses = addressesOf(name, result);
     const failure = result.type === 'response' && isDenied(result.code) ? 'denied' : 'failed';
     pod.endedMs = this.nowMs();

@@ -41,17 +41,4 @@ describe("a pod's data directory", () => {
     expect(leave(Number.MAX_SAFE_INTEGER, 3_000)).toBe('');
     expect(readdirSync(dataDir)).toEqual([]);
   });
-
-  it('is marked for bootstrap only if it is empty', () => {
-    volume.prepareBootstrap();
-    expect(volume.initialMemberCount).toBe(0);
-    volume.initialMemberCount = 3;
-    // Simulate a restart before the cluster is bootstrapped.
-    fill('begun');
-    volume.prepareBootstrap();
-    expect(volume.initialMemberCount).toBe(3);
-    volume.initialMemberCount = null;
-    volume.prepareBootstrap();
-    expect(volume.initialMemberCount).toBeNull();
-  });
 });

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, statfsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
@@ -10,40 +10,17 @@ import { listStores } from '../recovery/staging-directory';
  * obsolete.
  */
 const LEFT_CLUSTER_FILE = 'left-the-members';
-/** File that holds the initial member count on the pod that bootstraps the cluster. It is deleted once the cluster exists. */
-const INITIAL_MEMBERS_FILE = 'founders';
 const SET_ASIDE = 'removed-';
 
 /**
- * Manages the marker files that a pod keeps in its data directory. Data files are moved aside only at startup, before the stores are
+ * Manages the marker file that a pod keeps in its data directory. Data files are moved aside only at startup, before the stores are
  * opened.
  */
 export class PodVolume {
   constructor(private readonly dataDir: string) {}
 
-  /**
-   * If this pod bootstraps the cluster and its data directory is empty, records that the initial member count has not been determined yet.
-   */
-  prepareBootstrap(): void {
-    if (this.initialMemberCount === null && listStores(this.dataDir).length === 0) this.initialMemberCount = 0;
-  }
-
   markLeft(): void {
     writeFileSync(join(this.dataDir, LEFT_CLUSTER_FILE), '');
-  }
-
-  /** The number of initial members to bootstrap with: 0 if not yet determined, or null if a cluster already exists. */
-  get initialMemberCount(): number | null {
-    const file = join(this.dataDir, INITIAL_MEMBERS_FILE);
-    const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : null;
-    return Number.isInteger(count) ? count : null;
-  }
-
-  set initialMemberCount(count: number | null) {
-    const file = join(this.dataDir, INITIAL_MEMBERS_FILE);
-    mkdirSync(this.dataDir, { recursive: true, mode: 0o700 });
-    if (count === null) rmSync(file, { force: true });
-    else writeFileSync(file, String(count));
   }
 
   /**
@@ -83,5 +60,4 @@ export function preparePodVolume({ statefulSet, dataDir, engine }: Configuration
       earlierData: kept === '' ? 'deleted because of low disk space' : kept,
     });
   }
-  if (statefulSet.forms) volume.prepareBootstrap();
 }

@@ -1,5 +1,5 @@
 import type { StatefulSet } from '../configuration/stateful-set';
-import { fieldsOf, getObject, isDenied, isNotFound, type Fields } from './api-request';
+import { fieldsOf, requestObject, isDenied, isNotFound, type Fields } from './api-request';
 
 /** The result of reading the StatefulSet from the Kubernetes API. */
 export type ReplicaCount =
@@ -26,7 +26,7 @@ export class ReplicaCounter {
 
   /** Fetches the replica count. Never rejects. */
   async fetch(): Promise<ReplicaCount> {
-    const result = await getObject(this.statefulSet, 'statefulsets', this.statefulSet.name, this.timeoutMs);
+    const result = await requestObject(this.statefulSet, 'statefulsets', this.statefulSet.name, this.timeoutMs);
     return result.type === 'failure' ? unknown(result.problem) : this.parseResponse(result.code, result.body, result.namespace);
   }
 

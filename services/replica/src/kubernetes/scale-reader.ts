@@ -1,6 +1,6 @@
 import { isPodAddress, type StatefulSet } from '../configuration/stateful-set';
 import type { Scale } from '../shutdown/quorum-guard';
-import { fieldsOf, getObject } from './api-request';
+import { fieldsOf, requestObject } from './api-request';
 import { ReplicaCounter } from './replica-count';
 
 const API_TIMEOUT_MS = 1_000;
@@ -29,6 +29,6 @@ export function scaleReader(statefulSet: StatefulSet): () => Promise<Scale> {
  * namespace's pods first, and keeps the StatefulSet and the service account until the pods are gone.
  */
 async function isNamespaceTerminating(statefulSet: StatefulSet): Promise<boolean> {
-  const result = await getObject(statefulSet, 'namespaces', '', API_TIMEOUT_MS);
+  const result = await requestObject(statefulSet, 'namespaces', '', API_TIMEOUT_MS);
   return result.type === 'response' && result.code === 200 && fieldsOf(result.body['status'])['phase'] === 'Terminating';
 }

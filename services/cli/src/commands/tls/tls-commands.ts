@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { Handler, ToAction } from '../declaration';
 import { lazily, parsePositiveInteger } from '../declaration';
 
+const keepSecrets = lazily(async () => (await import('./keep-secrets.js')).keepSecrets);
 const initTls = lazily(async () => (await import('./tls.js')).initTls);
 const issueHosts = lazily(async () => (await import('./tls.js')).issueHosts);
 const issueClients = lazily(async () => (await import('./tls.js')).issueClients);
@@ -47,6 +48,7 @@ export function addTlsCommands(parent: Command, toAction: ToAction): void {
         days,
       )
       .action(toAction(handler, 'local'));
+  tls.command('keep-secrets <plan...>', { hidden: true }).action(toAction(keepSecrets, 'local'));
   const forHosts = (command: Command): Command =>
     command
       .option(

@@ -1,8 +1,0 @@
-# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
-apiVersion: kustomize.config.k8s.io/v1alpha1
-kind: Component
-patches:
-  - path: stateful-set.yaml
-    target:
-      kind: StatefulSet
-      name: grove
