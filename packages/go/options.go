@@ -225,7 +225,8 @@ func Sequential() CreateOption { return setter(func(o *options) { o.sequential =
 // Parents also creates missing parents, as empty persistent znodes.
 func Parents() NewNodeOption { return setter(func(o *options) { o.parents = true }) }
 
-// WithACL sets the ACL of a new znode. Without this option, everyone has all permissions.
+// WithACL sets the ACL of a new znode. Without this option, everyone has all permissions. A put fails with
+// [ErrInvalidACL] if the znode exists with another ACL.
 func WithACL(acl ...ACL) NewNodeOption {
 	return setter(func(o *options) {
 		if o.acl = encodeACL(acl); len(acl) == 0 {

@@ -48,7 +48,7 @@ test('only the superuser can create the first administrator, and anonymous acces
     out: '',
     err: expect.stringContaining('GROVE_SUPERUSER_DIGEST') as string,
   });
-  adminPassword = (await anonymous(...superuser.args, 'access', 'init', 'alice')).out.trim();
+  adminPassword = (await anonymous(...superuser.args, 'access', 'init', 'alice', '--open')).out.trim();
   await call('Create', { path: '/billing/keys/k', parents: true, data: btoa('secret data') });
   await expect(call('GetData', { path: '/zookeeper/access' })).rejects.toThrow('NOAUTH');
 });

@@ -181,7 +181,7 @@ export function testShippedFeatures(installation: () => Installation): void {
   test('a certificate, a password and a token each authenticate a client', async () => {
     const { ca, cert, key } = certificates;
     expect(await grove('whoami', '--tls-ca', ca, '--tls-cert', cert, '--tls-key', key)).toContain('CN=ann');
-    const password = /^[0-9a-f]{32}$/m.exec(await grove('access init bob'))?.[0];
+    const password = /^[0-9a-f]{32}$/m.exec(await grove('access init bob --open'))?.[0];
     expect(await callJson('WhoAmI', {}, { authorization: `Basic ${btoa(`bob:${password}`)}` })).toContain('"bob"');
     const bearer = await callJson('WhoAmI', {}, { authorization: `Bearer ${services.token('cy')}` });
     // A failure to load the keys has its cause only in the log.

@@ -74,7 +74,6 @@ test('ACLs, the access policy and quotas refuse requests', async () => {
   expect(await refusal('create', '/limited/more', 'x')).toContain('QUOTAEXCEEDED');
 
   await succeed('access init x509:CN=admin');
-  await succeed('access close');
   const closed = await refusal('get', '/limited');
   await succeed('access remove --force');
   expect(closed).toMatch(/NOAUTH|AUTHFAILED/);

@@ -1,5 +1,5 @@
 import { createHash, randomBytes, scrypt } from 'node:crypto';
-import { ErrorCode, PASSWORD_COST, POLICY_ACL, POLICY_PATH, SASL_REALM, decodePolicy, encodePolicy } from '@grove/wire';
+import { ErrorCode, PASSWORD_COST, POLICY_ACL, POLICY_PATH, SASL_REALM, decodePolicy, encodePolicy, policyMistakes } from '@grove/wire';
 import type { AccessPolicy, AccessUser } from '@grove/wire';
 import type { GroveClient } from './client';
 import { GroveError } from './session';
@@ -13,13 +13,22 @@ function requireRoot({ chroot }: GroveClient): void {
     throw new GroveError(ErrorCode.BADARGUMENTS, '', `the access policy is outside the chroot ${chroot}; use a client without a chroot`);
 }
 
+/** Replicas reject the same mistakes from feature level 8, but their message cannot quote the rule. */
+function encodeChecked(policy: AccessPolicy, before?: AccessPolicy): Uint8Array {
+  const data = encodePolicy(policy);
+  const valid = decodePolicy(data);
+  const [mistake] = typeof valid === 'string' ? [] : policyMistakes(valid, before);
+  if (mistake !== undefined) throw new GroveError(ErrorCode.BADARGUMENTS, POLICY_PATH, mistake.message);
+  return data;
+}
+
 /**
  * Creates the cluster's access policy. Requires a superuser.
- * @throws {@link GroveError} NODEEXISTS if a policy exists, or NOAUTH.
+ * @throws {@link GroveError} NODEEXISTS if a policy exists, BADARGUMENTS if it is invalid or has a rule that cannot work, or NOAUTH.
  */
 export async function createPolicy(client: GroveClient, policy: AccessPolicy): Promise<void> {
   requireRoot(client);
-  await client.create(POLICY_PATH, encodePolicy(policy), { acl: POLICY_ACL });
+  await client.create(POLICY_PATH, encodeChecked(policy), { acl: POLICY_ACL });
 }
 
 /**
@@ -46,13 +55,14 @@ export async function readPolicy(client: GroveClient): Promise<{ readonly policy
 /**
  * Updates the access policy atomically. After a concurrent update, `change` is called again with the new policy, so it must have no side
  * effects.
- * @throws {@link GroveError} BADARGUMENTS if the new policy is invalid, NONODE if there is no policy, or NOAUTH.
+ * @throws {@link GroveError} BADARGUMENTS if the new policy is invalid or adds a rule that cannot work, NONODE if there is no policy, or
+ * NOAUTH.
  */
 export async function changePolicy(client: GroveClient, change: (policy: AccessPolicy) => AccessPolicy): Promise<void> {
   for (;;) {
     const { policy, version } = await readPolicy(client);
     try {
-      await client.setData(POLICY_PATH, encodePolicy(change(policy)), { version });
+      await client.setData(POLICY_PATH, encodeChecked(change(structuredClone(policy)), policy), { version });
       return;
     } catch (error) {
       if (!(error instanceof GroveError) || error.code !== ErrorCode.BADVERSION) throw error;

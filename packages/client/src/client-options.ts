@@ -139,7 +139,7 @@ export interface SubtreeOptions extends FreshnessOptions {
 
 /** Options for {@link GroveClient.update}. */
 export interface UpdateOptions extends AbortOptions {
-  /** The ACL of the znode if it is created. An existing znode keeps its ACL. Default: `world:anyone`, all permissions. */
+  /** The ACL of a new znode. An existing znode with another ACL causes INVALIDACL. Default: the existing ACL, or the open ACL. */
   readonly acl?: readonly Acl[];
   /** Also create missing parents, as empty persistent znodes with the same ACL. Default: false. */
   readonly parents?: boolean;

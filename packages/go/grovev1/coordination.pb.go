@@ -1779,7 +1779,8 @@ type PutRequest struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The new data.
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
-	// The ACL of a znode that this request creates; see CreateRequest.acl. An existing znode keeps its ACL.
+	// The ACL of a znode that this request creates; see CreateRequest.acl. If it is not empty, an existing znode must have
+	// the same entries, or the write fails with INVALIDACL. Below feature level 8, they are not compared.
 	Acl []*Acl `protobuf:"bytes,3,rep,name=acl,proto3" json:"acl,omitempty"`
 	// Also create missing parents; see CreateRequest.parents.
 	Parents bool `protobuf:"varint,4,opt,name=parents,proto3" json:"parents,omitempty"`

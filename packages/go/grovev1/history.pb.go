@@ -428,6 +428,8 @@ type GetHistoryInfoRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The absolute path that `may_hide_znodes` in the response describes. Optional.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The absolute path to which the caller intends to copy `path`, for `lifted_denials` in the response. Optional.
+	Destination string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
 	// Options for the call. `request_id` is ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -471,6 +473,13 @@ func (x *GetHistoryInfoRequest) GetPath() string {
 	return ""
 }
 
+func (x *GetHistoryInfoRequest) GetDestination() string {
+	if x != nil {
+		return x.Destination
+	}
+	return ""
+}
+
 func (x *GetHistoryInfoRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -502,6 +511,9 @@ type GetHistoryInfoResponse struct {
 	// that subtree may omit znodes. It depends only on the rules, so it does not reveal whether such a znode exists.
 	// The built-in rules for `/zookeeper` do not count. Absent if the request has no path.
 	MayHideZnodes *bool `protobuf:"varint,9,opt,name=may_hide_znodes,json=mayHideZnodes,proto3,oneof" json:"may_hide_znodes,omitempty"`
+	// The permissions (as in Acl.rights) that the access policy denies to some identity on a part of `path` that the
+	// caller may read, and may grant on its copy at `destination`. Absent unless the request has both paths.
+	LiftedDenials *int32 `protobuf:"varint,10,opt,name=lifted_denials,json=liftedDenials,proto3,oneof" json:"lifted_denials,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -597,6 +609,13 @@ func (x *GetHistoryInfoResponse) GetMayHideZnodes() bool {
 		return *x.MayHideZnodes
 	}
 	return false
+}
+
+func (x *GetHistoryInfoResponse) GetLiftedDenials() int32 {
+	if x != nil && x.LiftedDenials != nil {
+		return *x.LiftedDenials
+	}
+	return 0
 }
 
 // PastZnode is a znode as it was at some moment.
@@ -1703,10 +1722,11 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\atime_ms\x18\x02 \x01(\x03R\x06timeMs\"h\n" +
 	"\fHistoryRange\x12,\n" +
 	"\x05first\x18\x01 \x01(\v2\x16.grove.v1.HistoryPointR\x05first\x12*\n" +
-	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"V\n" +
+	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"x\n" +
 	"\x15GetHistoryInfoRequest\x12\x12\n" +
-	"\x04path\x18\x01 \x01(\tR\x04path\x12)\n" +
-	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xe4\x02\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12 \n" +
+	"\vdestination\x18\x02 \x01(\tR\vdestination\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xa3\x03\n" +
 	"\x16GetHistoryInfoResponse\x12\x18\n" +
 	"\areplica\x18\x01 \x01(\x05R\areplica\x12.\n" +
 	"\x06ranges\x18\x02 \x03(\v2\x16.grove.v1.HistoryRangeR\x06ranges\x12\x14\n" +
@@ -1718,8 +1738,11 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"purgedZxid\x12\x1f\n" +
 	"\vdata_copies\x18\b \x03(\tR\n" +
 	"dataCopies\x12+\n" +
-	"\x0fmay_hide_znodes\x18\t \x01(\bH\x00R\rmayHideZnodes\x88\x01\x01B\x12\n" +
-	"\x10_may_hide_znodes\"\xb1\x01\n" +
+	"\x0fmay_hide_znodes\x18\t \x01(\bH\x00R\rmayHideZnodes\x88\x01\x01\x12*\n" +
+	"\x0elifted_denials\x18\n" +
+	" \x01(\x05H\x01R\rliftedDenials\x88\x01\x01B\x12\n" +
+	"\x10_may_hide_znodesB\x11\n" +
+	"\x0f_lifted_denials\"\xb1\x01\n" +
 	"\tPastZnode\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x17\n" +

@@ -4,6 +4,7 @@ export { Cluster, SubtreeError } from './cluster';
 export type { Answer, Connection, Limits, Part, Request } from './cluster';
 export { ErrorCode, errorName } from './codes';
 export { counterOf, countersOfNames, raisingParts, temporaryChildren } from './counters';
+export { liftedDenialError } from './denials';
 export { deletePart } from './operations';
 export { absolutePath, byDepth, isReserved, relativePath } from './paths';
 export { Planner, isProblem, planStep, requireNoProblem } from './plan';

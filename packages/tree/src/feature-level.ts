@@ -62,6 +62,10 @@ export const Feature = {
   lockSession: 8,
   /** A request ID is retained for a minimum time under any load, and large responses are stored apart from their IDs. */
   minimumRetention: 8,
+  /** A put with an ACL fails if the existing znode has another ACL. */
+  putChecksAcl: 8,
+  /** A write to the access policy fails if it adds a rule or a role member that cannot work. */
+  effectiveRules: 8,
   /** Every session of the ZooKeeper port is marked as such, and an imported session stays marked as closing if it is attached. */
   sessionMarkers: 8,
   /** A multi may carry a limit on the stored responses, which its replica has derived from its memory limit. */

@@ -16,6 +16,7 @@ export {
   TTL_MS_MAX,
 } from './tree-limits';
 export { QUOTAS_MAX } from './state/quota-table';
+export { limitsOf } from './state/quota-znodes';
 export { ACL_EVALUATED_BYTES_MAX } from './operations/access-check';
 export { zxidOfPreviousPage } from './operations/subtree-token';
 export { ACL_BYTES_MAX, ACL_ENTRIES_MAX } from './state/acl-table';

@@ -28,14 +28,14 @@ beforeAll(async () => {
 afterAll(() => fixture.stop());
 
 test.each([
-  ['--strict acl set /a digest:bob:secret:cdrwa', 2, 'openssl dgst'],
-  ['--strict acl set /a digest:bob:x:cdrwa', 2, 'placeholder'],
-  ['--strict create /b --acl world:anyone:r,digest:bob:secret:cdrwa', 2, 'not the password'],
-  ['--strict put /b x --acl digest:bob:secret:r', 2, 'not the password'],
-  ['--strict cp /a /b --acl digest:bob:secret:r', 2, 'not the password'],
-  ['--strict access grant /a digest:bob:secret all', 2, 'not the password'],
-  ['--strict access role add staff digest:bob:secret', 2, 'not the password'],
-  ['--strict access init digest:bob:secret', 2, 'not the password'],
+  ['acl set /a digest:bob:secret:cdrwa', 2, 'openssl dgst'],
+  ['acl set /a digest:bob:x:cdrwa', 2, 'placeholder'],
+  ['create /b --acl world:anyone:r,digest:bob:secret:cdrwa', 2, 'not the password'],
+  ['put /b x --acl digest:bob:secret:r', 2, 'not the password'],
+  ['cp /a /b --acl digest:bob:secret:r', 2, 'not the password'],
+  ['access grant /a digest:bob:secret all', 2, 'not the password'],
+  ['access role add staff digest:bob:secret', 2, 'not the password'],
+  ['access init digest:bob:secret', 2, 'not the password'],
   ['acl set -r /a world:anyone:r -v 9', 1, 'aversion'],
   ['lock /l ls -l', 2, 'put -- before the command'],
   ['backup restore DIR/text --data-dir d', 2, 'grove-replica recover'],
@@ -76,10 +76,10 @@ test.each([
   ['--tls-ca DIR/key ls', 2, "use the CA's certificate"],
   ['--tls-cert DIR/key --tls-key DIR/cert ls', 2, 'swapped'],
   ['--tls-cert DIR/cert --tls-key DIR/encrypted ls', 2, 'openssl pkey'],
-  ['create /subject --acl world:anyone:r,x509:/O=acme/CN=bob:cdrwa', 0, 'mean "CN=bob,O=acme"'],
-  ['--strict create /refused --acl x509:bob:r', 2, 'mean "CN=bob"'],
-  ['create /digest --acl digest:bob:secret:r', 0, 'not the password'],
-  ['access grant /a x509:bob read', 1, 'mean "CN=bob"'],
+  ['create /subject --acl world:anyone:r,x509:/O=acme/CN=bob:cdrwa', 2, 'mean "CN=bob,O=acme"'],
+  ['create /refused --acl x509:bob:r', 2, 'mean "CN=bob"'],
+  ['create /pattern --acl x509:CN=intern-*:r', 2, 'no wildcards'],
+  ['access grant /a x509:bob read', 2, 'mean "CN=bob"'],
   ['create /short -t 30', 0, 'write 30s'],
   ['create /at @DIR/text', 0, 'use --file'],
   ['multi DIR/ephemeral', 0, 'were deleted'],
@@ -93,7 +93,7 @@ test.each([
 });
 
 test('every SHA-1 hash is accepted, and a longer hash only for ZooKeeper', () => {
-  const check = (name: string, id: string) => (): void => checkIdentityArguments({ isStrict: true } as Context, name, [], `digest:${id}:r`);
+  const check = (name: string, id: string) => (): void => checkIdentityArguments(name, [], `digest:${id}:r`);
   for (let password = 0; password < 200; password++) expect(check('create', digestIdentity('bob', String(password)).id)).not.toThrow();
   const sha256 = `bob:${Buffer.alloc(32).toString('base64')}`;
   expect(check('export', sha256)).not.toThrow();

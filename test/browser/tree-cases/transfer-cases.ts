@@ -206,7 +206,7 @@ export function transferCases(fixture: TreeFixture): void {
   );
 
   test(
-    'refuses to move znodes that are unreadable, masked or hidden',
+    'refuses to move znodes that are unreadable, masked, hidden or under a denial',
     async () => {
       const { client, grove } = fixture;
       for (const [root, acl] of [
@@ -217,9 +217,12 @@ export function transferCases(fixture: TreeFixture): void {
         await client.create(root, empty);
         await client.create(`${root}/child`, empty, { acl });
       }
-      await grove('access', 'init', 'alice');
+      await grove('access', 'init', 'alice', '--open');
       await grove('access', 'deny', '/guarded/child', 'world:anyone', 'read');
+      await client.create('/denied', empty);
+      await grove('access', 'deny', '/denied', 'group:interns', 'read');
       for (const [action, path, message] of [
+        ['Move', '/denied', 'would not apply at /target'],
         ['Move', '/unreadable', 'Permission denied. /unreadable/child: the znode cannot be read. Restart the console'],
         ['Move', '/hashes', 'are masked'],
         ['Move', '/guarded', 'access policy rule hides or protects'],

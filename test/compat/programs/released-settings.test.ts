@@ -7,7 +7,7 @@ type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
 
 const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', 'data-dir': '/data' } as const;
 const SETTING_COUNT = 119;
-/** Released settings that no guide mentioned, and that the replica now refuses. */
+/** Released settings that the replica now refuses. */
 const REMOVED: readonly string[] = [
   'append-message-max-bytes',
   'append-window-bytes',
@@ -22,6 +22,7 @@ const REMOVED: readonly string[] = [
   'peer-keepalive-timeout-ms',
   'peer-redial-max-ms',
   'quick-election-delay-max-ms',
+  'zookeeper-enforce-quota',
 ];
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
@@ -167,7 +168,10 @@ describe('replica settings of the latest release', () => {
         // Ignore the highest supported feature level: it is not a setting, and a later version may raise it.
         const { mayFormAlone: form, ...options } = releasedResult.configuration.engine as object as { mayFormAlone: boolean };
         const engine = { ...options, form, featureLevel: FEATURE_LEVEL_NEWEST };
-        const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine } };
+        const zooKeeper = Object.fromEntries(
+          Object.entries(releasedResult.configuration.zooKeeper).filter(([name]) => name !== 'enforcesQuota'),
+        );
+        const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine, zooKeeper } };
         expect(replicaNow.readConfiguration(flags, environment, 'grove-0', '1')).toMatchObject(expected);
       }
     },

@@ -24,6 +24,5 @@ export function startGrove(replicas: number, pace: Pace = 'still'): Promise<Grov
     zooKeeper: true,
     flags: { 'reap-interval-ms': pace === 'still' ? NEVER_MS : SOON_MS },
     // Match the reference ZooKeeper's configuration.
-    env: { GROVE_ZOOKEEPER_ENFORCE_QUOTA: 'true' },
   });
 }

@@ -206,7 +206,7 @@ test.each(['status', 'check', 'member list', 'leader', 'history status'])('grove
 });
 
 test('an export under a chroot warns if the access policy can hide znodes', async () => {
-  expect(await under('', 'access init')).toMatchObject({ code: 0 });
+  expect(await under('', 'access init --open')).toMatchObject({ code: 0 });
   const open = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', join(cluster.directory, 'unrestricted'));
   expect(open).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
   expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).not.toContain('incomplete');

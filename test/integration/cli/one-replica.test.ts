@@ -149,7 +149,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['member remove', '4'],
     ['member demote', 'THIRD --dry-run'],
     ['member raise', ''],
-    ['access init', 'alice'],
+    ['access init', 'alice --open'],
     ['access show', ''],
     ['access user add', 'bob'],
     ['access user password', 'bob'],

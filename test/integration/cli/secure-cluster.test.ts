@@ -64,7 +64,7 @@ beforeAll(async () => {
   });
   const client = (name: string): string => file('tls', 'clients', 'admin', name);
   environment = { GROVE_ENDPOINTS: cluster.endpoints().join(','), GROVE_TLS_CA: client('ca.crt') };
-  const { out } = await admin(`--tls-cert ${client('client.crt')} --tls-key ${client('client.key')} access init alice --closed`);
+  const { out } = await admin(`--tls-cert ${client('client.crt')} --tls-key ${client('client.key')} access init alice`);
   environment['GROVE_AUTH'] = `password:alice:${out.trim()}`;
 }, 60_000);
 
@@ -87,7 +87,12 @@ test.each<[string, string[], RegExp, string[]]>([
     ['close', 'revoke /a world:anyone'],
   ],
   ['a grant on / to all', ['grant / world:anyone all'], /^no-isolation: .* write under \//, ['close']],
-  ['a wildcard', ['deny /a/* group:interns'], /^rule-ineffective: .*no wildcards/, ['revoke /a/* group:interns']],
+  [
+    'a grant that a later denial overrides',
+    ['grant /a/b group:interns read', 'deny /a group:interns'],
+    /^rule-ineffective: .*overrides it/,
+    ['revoke /a/b group:interns', 'revoke /a group:interns'],
+  ],
 ])('`grove check` names %s', async (_name, changes, finding, repairs) => {
   for (const line of changes) expect((await admin(`access ${line}`)).code).toBe(0);
   await untilFindings(finding);
@@ -111,7 +116,11 @@ test.each<[string, Record<string, string>, RegExp[]]>([
     Object.fromEntries(['peer.crt', 'peer.key', 'peer-ca.crt'].map((name) => [name, hostFile(1, name, 'other')])),
     [/^peer-untrusted: .* replica 2/, /^peer-untrusted: .* replica 3/, /^peer-untrusted: .* replica 1/],
   ],
-  ["the peers' CA as the clients' CA", { 'client-ca.crt': hostFile(1, 'peer-ca.crt') }, [/^peer-ca-shared/]],
+  [
+    "the peers' CA as the clients' CA",
+    { 'client-ca.crt': hostFile(1, 'peer-ca.crt') },
+    [/^certificate-unusable: .*each client could act as a replica/],
+  ],
 ])(
   '`grove check` names %s on a running replica',
   async (_name, replacements, expected) => {
@@ -124,17 +133,19 @@ test.each<[string, Record<string, string>, RegExp[]]>([
   90_000,
 );
 
-test("`grove check` names the caller's credential file if every user can read it", async () => {
+test('a credential file is refused if every user can read it', async () => {
   // Every user can enter /tmp, unlike some clones.
   const authFile = `/tmp/grove-auth-${process.pid}`;
   writeFileSync(authFile, 'digest:someone:secret');
-  const isNamed = async (mode: number): Promise<boolean> => {
+  const replaced = jest.replaceProperty(process, 'env', { ...process.env, KUBERNETES_SERVICE_HOST: undefined });
+  const withMode = (mode: number): Promise<CommandResult> => {
     chmodSync(authFile, mode);
-    return (await admin(`check --auth-file ${authFile}`)).out.includes('files-readable');
+    return admin(`whoami --auth-file ${authFile}`);
   };
-  const results = [await isNamed(0o644), await isNamed(0o600)];
+  const results = [await withMode(0o644), await withMode(0o600)];
+  replaced.restore();
   rmSync(authFile);
-  expect(results).toEqual([true, false]);
+  expect(results).toMatchObject([{ code: 2, err: expect.stringContaining('chmod o-r') as unknown }, { code: 0 }]);
 });
 
 test('the replicas load renewed certificates', async () => {
@@ -156,22 +167,25 @@ test('a wrong superuser password is delayed and audited, even with a valid login
   );
 });
 
-test('rules that cannot work are stored with a warning, however they are written', async () => {
+test('rules that cannot work are refused, however they are written', async () => {
   const { out } = await admin('access show --json');
-  const rules = [
-    { path: '/keys/*', who: 'group:interns-*', deny: ['read'] },
-    { path: '/teams/a', who: 'digest:bob:password', allow: ['create'] },
-  ];
-  writeFileSync(file('mistakes.json'), JSON.stringify({ ...(JSON.parse(out) as object), rules }));
+  const withRule = (rule: object): string => JSON.stringify({ ...(JSON.parse(out) as object), rules: [rule] });
+  writeFileSync(file('mistake.json'), withRule({ path: '/keys', who: 'group:interns-*', deny: ['read'] }));
+  writeFileSync(file('orphan.json'), withRule({ path: '/teams/a', who: 'group:a', allow: ['create'] }));
   writeFileSync(file('policy.json'), out);
-  const { code, err } = await admin('access apply DIR/mistakes.json');
-  expect([code, ...err.trim().split('\n')]).toEqual([
-    0,
-    ...['group:interns-* matches only', 'no login can match digest:bob', 'a rule for /keys covers', '`grove create -p /teams`'].map(
-      (text) => expect.stringContaining(text) as unknown,
-    ),
-  ]);
-  expect((await admin('access deny /other digest:eve:password')).err.match(/warning/g)).toHaveLength(1);
+  for (const [line, code, text] of [
+    ['access apply DIR/mistake.json', 1, 'group:interns-* matches only'],
+    ['access deny /keys/* user:alice', 1, 'a rule for /keys covers'],
+    ['access deny /keys x509:CN=intern-*', 2, 'no wildcards'],
+    ['access role add team group:*', 1, 'no wildcards'],
+    ['access init bob', 1, 'already exists'],
+  ] as const)
+    expect(await admin(line)).toEqual({ code, out: '', err: expect.stringContaining(text) as unknown });
+  expect((await admin('access show --json')).out).toBe(out);
+  expect(await admin('access apply DIR/orphan.json')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('create -p /teams') as unknown,
+  });
   expect(await admin('access apply DIR/policy.json')).toEqual({ code: 0, out: '', err: '' });
 });
 
@@ -244,7 +258,9 @@ describe('every command, on a closed cluster with TLS', () => {
     ['access show', /rejected/],
     ['access apply DIR/policy.json'],
     ['access remove --force'],
-    ['access init --closed --auth digest:super:secret'],
+    ['access init group:platform --auth digest:super:secret'],
+    ['access init carol --auth digest:super:secret'],
+    ['access show --auth digest:super:secret', /rejected[^]*admin +group:platform\nadmin +user:carol/],
   ];
   /** These use no cluster, or in the case of `shell` only the commands above. A migration needs a new cluster, which has no policy. */
   const EXEMPT = /^(start|shell|completion|tls .*|migrate .*|backup (list|inspect|verify|export|drill))$/;

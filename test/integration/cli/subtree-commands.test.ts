@@ -249,7 +249,7 @@ test.each([1, 50])(
     const admin = superuser.args.join(' ');
     await createChildren('/hiding/a', count);
     await client.create('/hiding/a/secret', '');
-    await grove(`${admin} access init`);
+    await grove(`${admin} access init --open`);
     try {
       expect(await grove(`${admin} access deny /hiding/a/secret world:anyone read`)).toMatchObject({ code: 0 });
       expect((await grove('mv /hiding /hidden')).err).toMatch(/NOAUTH.*hides or protects.*grove access show/);
@@ -261,6 +261,24 @@ test.each([1, 50])(
   },
   30_000,
 );
+
+test('a subtree leaves a denial only on request', async () => {
+  const admin = superuser.args.join(' ');
+  const { zxid } = await client.create('/vault/keys/k', 'secret', { parents: true });
+  await grove(`${admin} access init --open`);
+  try {
+    await grove(`${admin} access deny /vault/keys group:interns read`);
+    for (const line of ['mv /vault/keys /vault/old', 'cp -r /vault /vault-2', `restore /vault/keys --at ${zxid} --to /vault/old --yes`])
+      expect(await grove(line)).toMatchObject(failure(1, 'would not apply at /vault'));
+    expect([await client.exists('/vault/old'), await client.exists('/vault-2')]).toEqual([null, null]);
+    expect(await grove('cp -r /vault/keys /vault/public --ignore-denials')).toMatchObject({ code: 0 });
+    await grove(`${admin} access deny /vault/old group:interns read`);
+    expect(await grove('mv /vault/keys /vault/old')).toMatchObject({ code: 0 });
+  } finally {
+    await grove(`${admin} access remove --force`);
+    await client.delete('/vault', { subtree: true });
+  }
+}, 30_000);
 
 test('version and console name a wrong port, and still succeed', async () => {
   const metrics = `--endpoints ${new URL(cluster.httpUrl(1, '/')).host}`;

@@ -12,7 +12,7 @@ const script = `
     --listen-host 0.0.0.0 --superuser-digest admin:fvr2cB/fjGeAiX8g1aGhUm3ZICk= > "$data/log" 2>&1 &
   replica=$!
   findings() { grove --endpoints 127.0.0.1:7410 check | grep -oE 'no-[a-z-]+$' | xargs; }
-  grove --endpoints 127.0.0.1:7410 access init alice > /dev/null
+  grove --endpoints 127.0.0.1:7410 access init alice --open > /dev/null
   findings
   until grep -q no-access-control "$data/log"; do sleep 0.1; done
   grep -oE '"finding":"[a-z-]+"' "$data/log" | xargs

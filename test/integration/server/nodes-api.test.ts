@@ -379,7 +379,7 @@ jest.setTimeout(60_000);
   }
 
   test('a password authenticates, and only clients other than browsers get a Basic challenge', async () => {
-    const { out } = await administer('access', 'init', 'bob');
+    const { out } = await administer('access', 'init', 'bob', '--open');
     const bob = ['-u', `bob:${out.trim()}`];
     expect([(await put('/by-bob', 'a', ...bob)).status, (await get('/by-bob', ...bob)).text]).toEqual([201, 'a']);
     const challenge = 'Basic realm="grove", Bearer realm="grove"';

@@ -40,14 +40,18 @@ export class GroveHistory {
   /** @internal */
   constructor(private readonly calls: HistoryCalls) {}
 
-  /** Returns what the connected replica retains. Use {@link historyInfo} to ask a specific replica. `path` selects the subtree for `mayHideZnodes`. */
-  async info(options: AbortOptions = {}, path?: string): Promise<HistoryInfo> {
+  /**
+   * Returns what the connected replica retains. Use {@link historyInfo} to ask a specific replica. `path` selects the subtree for
+   * `mayHideZnodes`, and `destination` its copy for `liftedDenials`.
+   */
+  async info(options: AbortOptions = {}, path?: string, destination?: string): Promise<HistoryInfo> {
     checkKnownOptions(options, abortTypes);
-    if (path !== undefined) checkPathType(path);
+    for (const each of [path, destination]) if (each !== undefined) checkPathType(each);
+    const toServer = (each?: string): string => (each === undefined ? '' : this.calls.toServer(each));
     const [info] = await this.calls.all({
       method: 'GetHistoryInfo',
       path: '',
-      encode: (call) => encodeGetHistoryInfoRequest(call, path === undefined ? '' : this.calls.toServer(path)),
+      encode: (call) => encodeGetHistoryInfoRequest(call, toServer(path), toServer(destination)),
       decode: decodeGetHistoryInfoResponse,
       signal: options.signal,
     });

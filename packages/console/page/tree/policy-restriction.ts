@@ -1,3 +1,4 @@
+import { liftedDenialError } from '@grove/subtree';
 import { CallError, call } from '../calls';
 import { callInOrder } from './in-order';
 
@@ -16,6 +17,17 @@ export async function mayHideZnodes(paths: readonly string[], signal: AbortSigna
     if (info?.mayHideZnodes !== false) return true;
   }
   return false;
+}
+
+/** Throws if a copy or move would take a subtree out from under a denial of the access policy. */
+export async function checkDenials(path: string, destination: string, isMove: boolean, signal: AbortSignal): Promise<void> {
+  const options = { service: 'HistoryService', signal } as const;
+  const info = await call<{ readonly liftedDenials?: number }>('GetHistoryInfo', { path, destination }, options).catch((error: unknown) => {
+    // A replica of the previous release rejects the field `destination`.
+    if (!(error instanceof CallError && error.code === 'invalid_argument')) throw error;
+  });
+  const error = liftedDenialError(path, destination, isMove, info?.liftedDenials);
+  if (error !== null) throw new Error(`${error}, or run \`grove ${isMove ? 'mv' : 'cp -r'} --ignore-denials\``);
 }
 
 /** Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals what the policy hides. */

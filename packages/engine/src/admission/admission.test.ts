@@ -129,7 +129,7 @@ test('rejects writes that add data under resource pressure, with a non-retryable
   };
   pressure.refused = PressureFlag.memory;
   expect(refusal(creating(1))).toBe(ErrorCode.THROTTLEDOP);
-  expect(waiting(creating(1))).toBe(ErrorCode.QUOTAEXCEEDED);
+  expect(waiting(creating(1))).toBe(-1);
   expect(admission.retryAfterMs()).toBe(5000);
   expect(refusal(setData(100))).toBe(0);
   expect(refusal(setData(101))).toBe(ErrorCode.THROTTLEDOP);

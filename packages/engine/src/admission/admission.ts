@@ -11,6 +11,8 @@ export interface Refusal {
 }
 
 /** Operations with a field number below this value are writes; the rest are reads. */
+/** ZooKeeper's code for a failure of the server. */
+const SYSTEMERROR = -1;
 const FIRST_READ_FIELD = OperationField.exists;
 
 /** Range of the retry delay returned with THROTTLEDOP. The maximum applies when the pending queue is full. */
@@ -81,8 +83,8 @@ export class Admission {
    * Checks a write before it is logged. Returns null to admit the write. The operation is buffer[start, end),
    * including its tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
-   * `waits` is set for front ends that use backpressure (`waitsForCapacity`). Under resource pressure these front ends get QUOTAEXCEEDED,
-   * because THROTTLEDOP would make their clients retry for a long time.
+   * `waits` is set for front ends that use backpressure (`waitsForCapacity`). Under resource pressure these front ends get SYSTEMERROR,
+   * because THROTTLEDOP would make their clients retry for a long time, and QUOTAEXCEEDED is fatal to older ones.
    *
    * A stream request or an operation inside a multi is rejected with BADARGUMENTS if it has `call` options. These options contain secrets,
    * and an admitted operation is written to the log verbatim.
@@ -94,7 +96,7 @@ export class Admission {
     if (outstanding >= options.maxOutstandingRequests) return throttled(this.tooManyOutstanding);
     if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
     if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), tree))
-      return { code: waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP, message: pressure.reason };
+      return { code: waits ? SYSTEMERROR : ErrorCode.THROTTLEDOP, message: pressure.reason };
     if (end - start > options.maxFrameBytes)
       return tooLarge(
         `the request has ${end - start} bytes, but the limit is ${options.maxFrameBytes}; send less at a time, or raise --frame-max-bytes`,

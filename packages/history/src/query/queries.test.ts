@@ -16,8 +16,9 @@ import { collect, MemoryHistory, SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';
 
 const HASH = 'c2VjcmV0';
-const ANN = [`digest:ann:${HASH}`];
-const ANN_ONLY: readonly Acl[] = [{ rights: 31, identity: { scheme: 'digest', id: `ann:${HASH}` } }];
+const DIGEST = `${HASH.padEnd(27, 'A')}=`;
+const ANN = [`digest:ann:${DIGEST}`];
+const ANN_ONLY: readonly Acl[] = [{ rights: 31, identity: { scheme: 'digest', id: `ann:${DIGEST}` } }];
 const OPEN: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 const POLICY: AccessPolicy = { anonymous: true, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules: [] };
 
@@ -389,7 +390,7 @@ test('a filter by writer matches only the identities that the caller may see', a
     [byAnn],
     [bySession],
   ]);
-  expect([await zxidsOf('digest:ann', []), await zxidsOf(`digest:ann:${HASH}`), await zxidsOf('digest:an')]).toEqual([[], [], []]);
+  expect([await zxidsOf('digest:ann', []), await zxidsOf(`digest:ann:${DIGEST}`), await zxidsOf('digest:an')]).toEqual([[], [], []]);
   await expect(zxidsOf('ann')).rejects.toMatchObject({ code: ErrorCode.BADARGUMENTS });
 });
 

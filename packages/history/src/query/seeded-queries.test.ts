@@ -26,8 +26,11 @@ function setRandomPolicy(history: MemoryHistory, random: SeededRandom): void {
       ...(at < 3 ? { allow: ['read'] } : { deny: ['read'] }),
     };
   });
-  const data = encodePolicy({ anonymous: true, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules });
-  history.write({ type: 'put', path: POLICY_PATH, data, acl: POLICY_ACL });
+  // The grants come first, because a new grant that a denial overrides is an error.
+  for (const each of [rules.slice(0, 3), rules]) {
+    const data = encodePolicy({ anonymous: true, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules: each });
+    history.write({ type: 'put', path: POLICY_PATH, data, acl: POLICY_ACL });
+  }
 }
 
 test.each(seeds(2))('reads, diffs and lists of changes equal those of the reference tree: seed %i', async (seed) => {

@@ -74,6 +74,13 @@ export class AclRequest {
     return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${ALL_PERMISSIONS} ${ADMIN}`);
   }
 
+  /** Returns true if the stored ACL with this ID has the parsed entries, in any order. */
+  equals(id: number): boolean {
+    if (this.open || id === 0) return this.open && id === 0;
+    const stored = new Set(this.acls.entries(id).map(({ rights, identity }) => `${rights} ${identity}`));
+    return stored.size === this.seen.size && [...stored].every((entry) => this.seen.has(entry));
+  }
+
   /** Returns the ID of the parsed ACL and increments its reference count. */
   take(): number {
     return this.open ? 0 : this.acls.intern(this.bytes, this.length);

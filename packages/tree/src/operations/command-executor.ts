@@ -1,4 +1,4 @@
-import { ErrorCode, MZXID_ABSENT, OperationField } from '@grove/wire';
+import { ErrorCode, MZXID_ABSENT, OperationField, policyMistakes } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';
@@ -21,6 +21,7 @@ import { ZnodeCreation } from './znode-creation';
 import { ZnodeDeletion } from './znode-deletion';
 
 const TOO_MANY_RULE_STEPS = 'the multi requires too many access rule checks; split it into smaller requests';
+const OTHER_ACL = 'the znode exists with another ACL, so nothing was written; set its ACL first, or omit the ACL to keep it';
 const VERSION_ANY = -1;
 /** ZooKeeper limits the length of a path only by the maximum request size, which is 1 MiB minus 1 byte. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
@@ -192,7 +193,7 @@ export class CommandExecutor {
     }
   }
 
-  private setData(buffer: Uint8Array, operation: Operation): number {
+  private setData(buffer: Uint8Array, operation: Operation, checksAcl = false): number {
     const { pathStart, pathEnd, dataStart, dataEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
@@ -217,6 +218,10 @@ export class CommandExecutor {
     const mzxidFault = operation.expectedMzxid === null ? ErrorCode.OK : this.checkMzxid(operation.expectedMzxid, row);
     if (mzxidFault !== ErrorCode.OK) {
       return mzxidFault;
+    }
+    if (checksAcl && !this.creation.hasReadAcl(row)) {
+      this.reason = OTHER_ACL;
+      return ErrorCode.INVALIDACL;
     }
     if (row === this.access.policyZnode.row) {
       const policy = this.parsePolicyData(buffer, operation);
@@ -254,7 +259,7 @@ export class CommandExecutor {
       return code === ErrorCode.NODEEXISTS ? this.badVersion('expected no znode, but the znode exists') : code;
     }
     operation.field = OperationField.setData;
-    const code = this.setData(buffer, operation);
+    const code = this.setData(buffer, operation, operation.aclField !== 0 && this.featureLevel >= Feature.putChecksAcl);
     return code === ErrorCode.NONODE ? this.badVersion(`expected mzxid ${expectedMzxid ?? 0}, but the znode does not exist`) : code;
   }
 
@@ -280,9 +285,12 @@ export class CommandExecutor {
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
   parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
     if (this.undo !== null) return POLICY_IN_MULTI;
-    const policy = Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.state.featureLevel);
-    const needsAdmin = this.access.policyZnode.policy?.hasAdmin ?? true;
-    return typeof policy !== 'string' && needsAdmin && !policy.hasAdmin ? 'the role admin needs a member' : policy;
+    const policy = Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.featureLevel);
+    if (typeof policy === 'string') return policy;
+    const before = this.access.policyZnode.policy;
+    if ((before?.hasAdmin ?? true) && !policy.hasAdmin) return 'the role admin needs a member';
+    if (this.featureLevel < Feature.effectiveRules) return policy;
+    return policyMistakes(policy.document, before?.document)[0]?.summary ?? policy;
   }
 
   /** Replaces the data of an existing znode. If `noData` is set and the range is empty, stores null data. */

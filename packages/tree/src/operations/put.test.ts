@@ -27,6 +27,25 @@ test('put leaves the same state, changes and audit records as the create and the
   expect(audited).toEqual(['create', 'setData']);
 });
 
+test('from feature level 8, a put with an ACL writes only to a znode that has this ACL', () => {
+  const driver = atLevel(8);
+  const own: Acl[] = [{ rights: 31, identity: { scheme: 'auth', id: '' } }];
+  driver.create('/open');
+  driver.write(put('/shared', { acl: [...own, ...world(1)] }), ANN);
+  const changes = driver.changes().length;
+  for (const [path, acl] of [
+    ['/open', own],
+    ['/shared', own],
+    ['/shared', world(31)],
+    ['/shared', [...own, ...world(3)]],
+  ] as const)
+    expect(failureOf(driver.write(put(path, { acl }), ANN))).toMatch(/^INVALIDACL: the znode exists with another ACL.* keep it$/);
+  expect(driver.changes()).toHaveLength(changes);
+  for (const operation of [put('/shared', { acl: [...world(1), ...own] }), put('/shared'), put('/open', { acl: world(31) })])
+    expect(driver.write(operation, ANN).code).toBe(ErrorCode.OK);
+  expect(driver.write(put('/shared', { acl: world(31) })).code).toBe(ErrorCode.NOAUTH);
+});
+
 test('an expected mzxid detects a recreated znode, and the error says what was expected and found', () => {
   const driver = atLevel(4);
   const expectedMzxid = driver.create('/a').zxid;

@@ -173,6 +173,11 @@ export class ZnodeCreation {
     return false;
   }
 
+  /** Returns true if a znode has the ACL that `readAcl` has parsed. */
+  hasReadAcl(row: number): boolean {
+    return this.aclRequest.equals(this.store.columns.get(row, Field.acl));
+  }
+
   /** Parses the initial access policy, or returns an ErrorCode. The policy names superusers, so only a superuser may create it. */
   private firstPolicy(buffer: Uint8Array, operation: Operation): Policy | number {
     if (!this.access.principal.isSuperuser) {

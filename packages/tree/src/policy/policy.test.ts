@@ -37,6 +37,20 @@ describe('the policy znode', () => {
     expect(atLevel(3).create(POLICY_PATH, { ...FIRST, kind: 'container' }, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
+  test('from feature level 8, rejects a new rule that cannot work, but loads, keeps and drops a stored one', () => {
+    const stored: AccessRule = { path: '/a/*', who: subject, deny: ['read'] };
+    expect(atLevel(8).create(POLICY_PATH, { ...FIRST, data: setPolicy({ rules: [stored] }).data }, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
+    const old = atLevel(7);
+    expect(old.create(POLICY_PATH, { ...FIRST, data: setPolicy({ rules: [stored] }).data }, ROOT).code).toBe(0);
+    old.raiseFeatureLevel(8);
+    const driver = reloaded(old);
+    const write = (...rules: AccessRule[]): string => driver.write(setPolicy({ rules }), ROOT).answer?.message ?? '';
+    expect(write(stored, { ...stored, path: '/a' })).toBe('');
+    expect(write(stored, { ...stored, path: '/a', who: 'x509:CN=é*' })).toMatch(/^rules\[1\]: no client can have this identity.* hash$/);
+    expect(write()).toBe('');
+    expect(write(stored)).toMatch(/^rules\[0\]: paths have no wildcards/);
+  });
+
   test('cannot be forged by creating it before an upgrade, by a later setACL, or as a missing parent', () => {
     const early = atLevel(2);
     early.create(POLICY_PATH, { data: FIRST.data });

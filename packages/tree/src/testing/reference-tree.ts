@@ -478,6 +478,9 @@ export class ReferenceTree {
       if (!this.isWithinQuota([path], data.length - znode.data.length)) return this.refuse(ErrorCode.QUOTAEXCEEDED);
       const mzxidFault = this.mzxidFault(path, expectedMzxid);
       if (mzxidFault !== 0) return this.refuse(mzxidFault);
+      const textOf = (entries: ReferenceAcl): string => String(entries.map(({ rights, identity }) => `${rights} ${identity}`).sort());
+      const given = acl.length > 0 && this.featureLevel >= Feature.putChecksAcl ? expandAcl(acl, this.caller, this.featureLevel) : null;
+      if (given !== null && textOf(given) !== textOf(znode.acl)) return this.refuse(ErrorCode.INVALIDACL);
       this.setData(path, znode, latin1Of(data));
     }
     return { zxid: this.zxid, code: 0, result: { type: 'put', stat: this.statOf(path), created } };

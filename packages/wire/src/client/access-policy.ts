@@ -19,8 +19,8 @@ export const POLICY_ACL: readonly Acl[] = [{ rights: Right.all, identity: { sche
 export const SASL_REALM = 'zk-sasl-md5';
 
 export const RULES_MAX = 10_000;
-const RULE_PATH_LENGTH_MAX = 1_024;
-const RULE_DEPTH_MAX = 32;
+export const RULE_PATH_LENGTH_MAX = 1_024;
+export const RULE_DEPTH_MAX = 32;
 
 export const rightNames = ['read', 'write', 'create', 'delete', 'admin'] as const;
 /** The name of a permission in an {@link AccessRule}. */

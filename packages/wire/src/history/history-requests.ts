@@ -11,11 +11,13 @@ export interface HistoryCall<Request> {
   readonly call: Required<CallOptions>;
 }
 
-export function encodeGetHistoryInfoRequest(call: CallOptions, path = ''): Uint8Array {
-  return messageCodec.encode('GetHistoryInfoRequest', { call, path });
+export function encodeGetHistoryInfoRequest(call: CallOptions, path = '', destination = ''): Uint8Array {
+  return messageCodec.encode('GetHistoryInfoRequest', { call, path, destination });
 }
 
-export function decodeGetHistoryInfoRequest(bytes: Uint8Array): { readonly call: Required<CallOptions>; readonly path?: string } | null {
+export function decodeGetHistoryInfoRequest(
+  bytes: Uint8Array,
+): { readonly call: Required<CallOptions>; readonly path?: string; readonly destination?: string } | null {
   return messageCodec.decode('GetHistoryInfoRequest', bytes);
 }
 

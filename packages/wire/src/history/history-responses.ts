@@ -15,8 +15,8 @@ export function encodeGetHistoryInfoResponse(info: HistoryInfo): Uint8Array {
 export function decodeGetHistoryInfoResponse(bytes: Uint8Array): HistoryInfo | null {
   const message = messageCodec.decode('GetHistoryInfoResponse', bytes);
   if (message === null) return null;
-  const { mayHideZnodes, ...info } = message;
-  return { ...info, ...(mayHideZnodes !== null && { mayHideZnodes }) };
+  const { mayHideZnodes, liftedDenials, ...info } = message;
+  return { ...info, ...(mayHideZnodes !== null && { mayHideZnodes }), ...(liftedDenials !== null && { liftedDenials }) };
 }
 
 export function encodeListChangesResponse(response: ListChangesResponse): Uint8Array {

@@ -42,6 +42,8 @@ export interface HistoryInfo {
   readonly dataCopies?: readonly string[];
   /** Whether the access policy can hide znodes under the request's path from the caller. Absent without a path. */
   readonly mayHideZnodes?: boolean;
+  /** The `Right` bits that a rule denies under the request's path, but not under its destination. Absent without a destination. */
+  readonly liftedDenials?: number;
 }
 
 /** A znode as it was at some moment. */

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { connect, currentPems } from '@grove/client';
 import type { AuthOptions, GroveClient, PasswordSource, TlsOptions, TokenSource } from '@grove/client';
+import { secretFileMistake } from '@grove/http2';
 import { cleanSetting, isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { withoutChroot } from './chroot';
@@ -26,7 +27,6 @@ export interface GlobalOptions {
   readonly output: OutputFormat;
   readonly json?: boolean;
   readonly hints?: boolean;
-  readonly strict?: boolean;
   /** Seconds to wait for a usable replica before failing. */
   readonly timeout: number;
   /** The credentials from --auth, each in the form `scheme:credential`. */
@@ -60,8 +60,6 @@ export interface Context extends Chrooted {
   /** Like `auth`, but with the lines that --auth-file has now. */
   readonly currentAuth?: () => Context['auth'];
   readonly allowReadOnly: boolean;
-  /** True if an identity that no client can have is an error instead of a warning. */
-  readonly isStrict?: boolean;
   readonly terminal: Screen;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
@@ -209,6 +207,10 @@ export function newContext(
   hasDefaultEndpoints = false,
   environment: Context['environment'] = {},
 ): Context {
+  for (const [option, file] of Object.entries({ '--tls-key': options.tlsKey, '--auth-file': options.authFile })) {
+    const mistake = file === undefined ? null : secretFileMistake(file);
+    if (mistake !== null) throw usageError(`${option}: ${mistake}`);
+  }
   const tls = tlsOf(options);
   const { clientName } = options;
   const [fixedAuth, fileAuth, token] = [options.auth.map((each) => parseAuth(each)), authOfFile(options, terminal), tokenOf(options)];
@@ -223,7 +225,6 @@ export function newContext(
     currentAuth,
     connectionArguments: connectionArgumentsOf(options, hasDefaultEndpoints),
     allowReadOnly: options.readOnly === true,
-    isStrict: options.strict === true,
     terminal: screenOf(terminal, options.hints),
     environment,
   };

@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
 import { inParallel } from '@grove/subtree';
-import { identityMistake, parentOf, policyMistakes, type AccessRule } from '@grove/wire';
+import { parentOf, type AccessRule } from '@grove/wire';
 import { withClient, type Context } from './context';
 import { CliError } from '../errors/cli-error';
 import { commandLine } from '../output/command-line';
@@ -30,36 +30,20 @@ export function withPolicy<T>(
   });
 }
 
-export interface EditOptions {
-  /** These identities have been checked with the command line, and are not reported again. */
-  readonly identityArguments?: readonly string[];
-  /** True to warn about the whole policy, not only about the new parts. */
-  readonly isReplacement?: boolean;
-}
-
-/** Updates the policy with the fields that `change` returns. Warns about the rules and members that cannot work as intended. */
-export function editPolicy(
-  context: Context,
-  change: (policy: AccessPolicy) => Partial<AccessPolicy>,
-  { identityArguments = [], isReplacement = false }: EditOptions = {},
-): Promise<void> {
-  const reported = identityArguments.map((identity) => identityMistake(identity));
+/** Updates the policy with the fields that `change` returns. Warns about new rules whose paths do not exist yet. */
+export function editPolicy(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
   return withPolicy(context, async (client) => {
-    let warnings: string[] = [];
     let newRules: readonly AccessRule[] = [];
     let rules: readonly AccessRule[] = [];
     await changePolicy(client, (before) => {
       const after = { ...before, ...change(before) };
-      const known = new Set(
-        isReplacement ? [] : [...policyMistakes(before), ...reported, ...before.rules.map((rule) => JSON.stringify(rule))],
-      );
-      warnings = policyMistakes(after).filter((mistake) => !known.has(mistake));
+      const known = new Set(before.rules.map((rule) => JSON.stringify(rule)));
       rules = after.rules;
       newRules = rules.filter((rule) => !known.has(JSON.stringify(rule)));
       return after;
     });
-    for (const warning of [...warnings, ...(await missingParents(client, newRules, rules))]) context.terminal.note(`warning: ${warning}`);
-    if (!context.terminal.showsHints || warnings.length > 0) return;
+    for (const warning of await missingParents(client, newRules, rules)) context.terminal.note(`warning: ${warning}`);
+    if (!context.terminal.showsHints) return;
     for (const path of await missing(
       client,
       newRules.flatMap((rule) => (rule.deny === undefined ? [] : rule.path)),

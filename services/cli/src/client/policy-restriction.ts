@@ -1,7 +1,8 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { liftedDenialError } from '@grove/subtree';
 import { POLICY_PATH } from '@grove/wire';
-import { hasCode } from '../errors/cli-error';
+import { CliError, hasCode } from '../errors/cli-error';
 import { withWholeTree } from './context';
 import type { Context } from './context';
 import { retryThrottled } from './retry-throttled';
@@ -31,6 +32,21 @@ export async function isDeniedUnder({ history }: GroveClient, path: string): Pro
 /** Returns true if the policy can hide znodes in a subtree from the caller. If the replica cannot tell, any policy counts. */
 export async function mayHideZnodes(context: Context, client: GroveClient, path: string): Promise<boolean> {
   return (await withWholeTree(context, client, isRestrictedByPolicy)) && (await isDeniedUnder(client, path)) !== false;
+}
+
+export interface Relocation {
+  readonly source: string;
+  readonly destination: string;
+  readonly isMove?: boolean;
+  readonly ignoreDenials?: boolean | undefined;
+}
+
+/** Throws if writing a subtree to another path would take it out from under a denial of the access policy. */
+export async function checkDenials(client: GroveClient, { source, destination, isMove = false, ignoreDenials }: Relocation): Promise<void> {
+  if (ignoreDenials === true || source === destination) return;
+  const { liftedDenials } = await retryThrottled(() => client.history.info({}, source, destination), client);
+  const error = liftedDenialError(source, destination, isMove, liftedDenials);
+  if (error !== null) throw new CliError(`${error}, or pass --ignore-denials`);
 }
 
 /** Prints a hint if a rule restricts the caller's reads in a subtree. A replica that cannot tell causes no hint. */

@@ -41,3 +41,8 @@ export function parsePositiveInteger(text: string): number {
   if (number < 1) throw new InvalidArgumentError('Expected a positive integer.');
   return number;
 }
+
+export const ignoreDenialsOption = [
+  '--ignore-denials',
+  'proceed even if a denial of the access policy does not apply at the destination',
+] as const;

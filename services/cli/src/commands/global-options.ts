@@ -42,7 +42,6 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
     new Option('--output <format>', 'output format').choices(['table', 'json']).default('table'),
     new Option('--json', 'shorthand for --output json'),
     new Option('--hints', 'print advice, next steps and outage reports even if stderr is not a terminal'),
-    new Option('--strict', 'refuse digest and x509 identities that no client can have, instead of warning'),
     new Option('--timeout <duration>', 'fail if no replica is available for this long, such as 5s or 2m; a bare number is seconds')
       .argParser(durationIn({ unit: 's' }))
       .default(30, '30s'),

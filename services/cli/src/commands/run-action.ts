@@ -43,9 +43,7 @@ function localContextOf({ output, json = false, hints = false, timeout }: Global
 
 /** Returns a key that is equal for command lines that connect to the same cluster with the same credentials. */
 function sessionKeyOf(program: Command): string {
-  const options = Object.entries(program.opts()).filter(
-    ([name]) => !['output', 'json', 'hints', 'strict', 'timeout', 'readOnly'].includes(name),
-  );
+  const options = Object.entries(program.opts()).filter(([name]) => !['output', 'json', 'hints', 'timeout', 'readOnly'].includes(name));
   return JSON.stringify(options.sort());
 }
 
@@ -62,7 +60,7 @@ export async function runAction(
   const command = received.at(-1) as Command;
   const name = fullName(command).slice('grove '.length);
   const allowed = applyChrootRule(name, contextOf(program, inputs), program.opts<GlobalOptions>());
-  checkIdentityArguments(allowed, name, command.args, command.opts<{ acl?: string }>().acl);
+  checkIdentityArguments(name, command.args, command.opts<{ acl?: string }>().acl);
   const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed, (chosen) => awaitCluster(name, chosen));
   try {
     return await handler(resolved, ...(received.slice(0, -1) as never[]));

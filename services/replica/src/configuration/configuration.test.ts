@@ -133,7 +133,7 @@ describe('configuration', () => {
       addressConnectionsMax: 0,
       words: new Set(['srvr', 'isro']),
       isReconfigOn: false,
-      enforcesQuota: false,
+      quotaWarnsOnly: false,
       bufferBytesMax: 14 * 1024 * 1024,
       knowsClientBuffer: false,
     });

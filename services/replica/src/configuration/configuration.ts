@@ -5,10 +5,11 @@ import { parseAllowedHosts } from './allowed-hosts';
 import { backupSettings, type BackupSettings } from './backup-settings';
 import { parseOrigins } from './browser-origins';
 import { parseCommandLine, type EarlyExit, type Environment } from './command-line';
+import { rejectCommonPassword } from './common-password';
 import { ConfigurationError } from './configuration-error';
 import { validateNames, validatePorts, validateTimeouts, withDerivedHeartbeat } from './constraints';
 import { kerberosSettings, type KerberosSettings } from './kerberos';
-import { defaultListenHost } from './listen-host';
+import { defaultListenHost, isLoopback } from './listen-host';
 import { parseBootstrapSettings, parseMoves, parsePreferredLeaders, parseStatefulSet, type Move } from './member-settings';
 import { withMemoryLimits } from './memory-limits';
 import { processMemoryBytes } from './process-memory';
@@ -18,6 +19,7 @@ import type { SettingValues } from './settings';
 import { withDerivedSizes } from './size-limits';
 import type { StatefulSet } from './stateful-set';
 import type { Tls } from './tls';
+import { rejectAuthorityKeys } from './tls-mistakes';
 import { tlsSettings } from './tls-settings';
 import { tuningOf, type Tuning } from './tuning';
 import { zooKeeperSettings, type ZooKeeperSettings } from './zookeeper-settings';
@@ -95,6 +97,7 @@ export function readConfiguration(
   try {
     const values = withMemoryLimits(withDerivedSizes(withDerivedHeartbeat(parsed.values, given), given), memoryBytes);
     const configuration = buildConfiguration(values, environment, hostname);
+    validateSecrets(configuration);
     const warnings = settingWarnings(values, given, configuration.engine, configuration.listenHost).map(asGiven);
     return { type: 'configuration', configuration, warnings };
   } catch (error) {
@@ -138,6 +141,13 @@ function buildConfiguration(values: SettingValues, environment: Environment, hos
     },
     statefulSet,
   };
+}
+
+/** A trial on loopback may keep its CAs' keys at hand, and use the manual's placeholder. Without TLS, no password is secret. */
+function validateSecrets({ listenHost, client, peer, engine }: Configuration): void {
+  if (isLoopback(listenHost)) return;
+  rejectAuthorityKeys([client, peer].flatMap(({ tls }) => tls?.origin?.files ?? []));
+  if (client.tls !== null) rejectCommonPassword(engine.superuserDigest);
 }
 
 function parseOtlpEndpoint(text: string): string | null {

@@ -1,5 +1,6 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { secretFileMistake } from '@grove/http2';
 import { parseNameRules, type NameRule } from './auth-to-local';
 import { ConfigurationError } from './configuration-error';
 import { readRemedy } from './file-errors';
@@ -50,6 +51,8 @@ export function kerberosSettings(values: SettingValues): KerberosSettings | null
   const keytab = resolve(values['kerberos-keytab']);
   const problem = keytabProblem(keytab);
   if (problem !== null) throw new ConfigurationError(`--kerberos-keytab: ${keytab} ${problem}.`);
+  const exposure = secretFileMistake(keytab);
+  if (exposure !== null) throw new ConfigurationError(`--kerberos-keytab: ${exposure}.`);
   return {
     keytab,
     principal: principal === '' ? null : principal,

@@ -1,8 +1,18 @@
-import { createServer } from 'node:net';
+import { BlockList, createServer, isIP } from 'node:net';
 
 /** The dual-stack wildcard address, which accepts both IPv6 and IPv4 connections. */
 const ANY_ADDRESS = '::';
 const ANY_IPV4_ADDRESS = '0.0.0.0';
+
+const loopback = new BlockList();
+loopback.addSubnet('127.0.0.0', 8);
+loopback.addAddress('::1', 'ipv6');
+
+export function isLoopback(listenHost: string): boolean {
+  const host = listenHost.replace(/^\[(.*)\]$/, '$1');
+  const version = isIP(host);
+  return version === 0 ? host === 'localhost' : loopback.check(host, version === 6 ? 'ipv6' : 'ipv4');
+}
 
 /** Returns the default of `--listen-host`: loopback if the replica's own member address is on loopback, and otherwise all interfaces. */
 export function defaultListenHost(ownAddress: string): string {

@@ -168,7 +168,6 @@ test.each([
   [['--members=1=10.0.0.1:7420,2=b:7420,3=c:7420', '--listen-host=10.0.0.1'], []],
   [['--members=1=a:7420,2=b:7420,3=c:7420', '--listen-host=10.0.0.1'], []],
   [['--members=1=localhost:7420,2=127.0.0.1:7421,3=[::1]:7422'], []],
-  [[...tls(cert, key), `--client-tls-ca=${cert}`, '--superuser-x509=O = acme, CN = admin'], ['"CN=admin,O=acme"']],
   [[...tls(cert, key), `--client-tls-ca=${cert}`, '--superuser-x509=CN=admin,O=acme'], []],
 ])('settings that cannot match cause a warning (%#)', (args, expected) => {
   expect(accepted(args).warnings).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
@@ -210,16 +209,4 @@ test('a certificate that is not valid yet is logged at startup', () => {
   manager.start();
   manager.stop();
   expect(log).toHaveBeenCalledWith('error', expect.stringContaining('--client-tls-cert is not valid until'));
-});
-
-test('a certificate that is only for servers is logged for the peer port, but not for the client port', () => {
-  const issued = authority.issue('CN=server', authority.cert, { isServerOnly: true });
-  const [certFile, keyFile, caFile] = [file('server-cert', issued.cert), file('server-key', issued.key), file('server-ca', issued.ca)];
-  const peerFlags = [`--peer-tls-cert=${certFile}`, `--peer-tls-key=${keyFile}`, `--peer-tls-ca=${caFile}`];
-  const { client, peer } = accepted([...tls(certFile, keyFile), ...peerFlags]).configuration;
-  const log = jest.fn();
-  const manager = new CertificateManager(client.tls, peer.tls, { log } as never, Date.now);
-  manager.start();
-  manager.stop();
-  expect(log.mock.calls).toEqual([['error', expect.stringMatching(/--peer-tls-cert lacks.*serverAuth and clientAuth/)]]);
 });

@@ -30,3 +30,12 @@ export function isTruncated(pem: Buffer): boolean {
   const text = pem.toString('latin1');
   return (text.match(/-----BEGIN /g) ?? []).length !== (text.match(/-----END [A-Z0-9 ]+-----/g) ?? []).length;
 }
+
+export function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
+  try {
+    return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
+  } catch {
+    // This Node.js version does not support the key type.
+    return false;
+  }
+}

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
-import { subjectMistake } from '@grove/wire';
 import { isDataDirectory } from './data-directory-warnings';
 import type { SettingName, SettingValues } from './settings';
 
@@ -28,8 +27,6 @@ export function settingWarnings(values: SettingValues, given: readonly SettingNa
     warnings.push(`--data-dir is taken literally, so the data goes to ${resolve(values['data-dir'])}; write the full path`);
   if (values.members.split(',').length === 2 && !values.join && !isDataDirectory(values['data-dir']))
     warnings.push('--members lists 2 replicas, so the cluster loses quorum if either fails; list 3 to tolerate one failure');
-  const mistake = engine.superuserX509 === '' ? null : subjectMistake(engine.superuserX509);
-  if (mistake !== null) warnings.push(`--superuser-x509 ${mistake}`);
   return values.members === '' ? warnings : [...warnings, ...addressWarnings(values, engine, listenHost)];
 }
 

@@ -94,9 +94,9 @@ export const settingGroups = {
       { initial: 0, min: 0, max: gibibyte },
       'The jute.maxbuffer value of your ZooKeeper clients, in bytes. Must be 0 or at least 65536. If nonzero, the replica rejects writes of data that the clients could not read back, and returns an error in place of any response larger than this size. If 0, responses are limited to --client-backlog-max-bytes minus 2 MiB.',
     ),
-    'zookeeper-enforce-quota': toggle(
-      { option: 'zooKeeper.enforcesQuota' },
-      "Reject writes from ZooKeeper clients if they would exceed a hard quota (ZooKeeper's enforceQuota). Clients older than ZooKeeper 3.7 treat the resulting error as fatal. Without this flag, such writes succeed and cause a warning.",
+    'zookeeper-quota-warn-only': toggle(
+      { option: 'zooKeeper.quotaWarnsOnly' },
+      'Accept writes from ZooKeeper clients that exceed a hard quota, and log a warning, as ZooKeeper does without enforceQuota. Clients older than ZooKeeper 3.7 treat a quota error as fatal.',
     ),
     'zookeeper-reconfig': toggle(
       { option: 'zooKeeper.isReconfigOn' },
@@ -450,7 +450,7 @@ export const settings: ReadonlyMap<string, Setting> = new Map(
   Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group)),
 );
 
-/** The settings of 0.5.0 that are now constants. They are rejected, so that nobody relies on a value that has no effect. */
+/** The settings of 0.5.0 that no longer exist. They are rejected, so that nobody relies on a value that has no effect. */
 export const removedSettings: readonly string[] = [
   'append-message-max-bytes',
   'append-window-bytes',
@@ -465,6 +465,7 @@ export const removedSettings: readonly string[] = [
   'peer-keepalive-timeout-ms',
   'peer-redial-max-ms',
   'quick-election-delay-max-ms',
+  'zookeeper-enforce-quota',
 ];
 
 /** Returns the name of a setting's environment variable. */

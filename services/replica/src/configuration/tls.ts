@@ -1,7 +1,7 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
-import { trustAnchors } from '@grove/http2';
+import { allowsKeyUsage, secretFileMistake, trustAnchors } from '@grove/http2';
 import { NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
@@ -67,6 +67,14 @@ export function validateTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Bu
       : 'Use the key with which that certificate was requested';
     throw new ConfigurationError(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'. ${remedy}.`);
   }
+  // A replica both accepts and opens peer connections.
+  const usages = name === 'peer-tls' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
+  if (!usages.every((usage) => allowsKeyUsage(own, usage)))
+    throw new ConfigurationError(
+      `--${name}-cert: the certificate in '${files.cert}' lacks a key usage that its connections need; reissue it with the extended key usage ${usages.join(' and ')}.`,
+    );
+  const exposure = secretFileMistake(files.key);
+  if (exposure !== null) throw new ConfigurationError(`--${name}-key: ${exposure}.`);
   // Let OpenSSL apply its own checks, such as key length and signature strength.
   attempt(
     `--${name}-cert: '${files.cert}' was rejected by OpenSSL`,

@@ -115,11 +115,7 @@ export class DiagnosticsCollector {
       quotas: diagnosis.quotas(),
       superuserPasswordBytes: diagnosis.superuserPasswordBytes(),
     };
-    const found = await Promise.all([
-      securityFindings(inputs),
-      this.peerCertificates.findings(config.members.filter(({ id }) => id !== replica)),
-    ]);
-    return found.flat();
+    return [...securityFindings(inputs), ...(await this.peerCertificates.findings(config.members.filter(({ id }) => id !== replica)))];
   }
 
   private async facts(security: readonly ReplicaFinding[]): Promise<HealthInputs> {

@@ -99,7 +99,7 @@ test('lists the ten fullest quotas and counts the rest', () => {
   const use = { path: '/a', quota, count: 81, bytes: 1_000 };
   const problems = (quotas: HealthInputs['quotas']): string[] => evaluateFindings({ ...healthy, quotas }).map(({ problem }) => problem);
   expect(problems([use])).toEqual([
-    '/a has 1000 bytes; its hard quota is 1000; writes that exceed the quota are rejected, on the ZooKeeper port only with --zookeeper-enforce-quota',
+    '/a has 1000 bytes; its hard quota is 1000; writes that exceed the quota are rejected',
     '/a has 81 znodes; its hard quota is 100',
   ]);
   expect(problems([{ ...use, count: 1, bytes: 11 }])).toEqual(['/a has 11 bytes, above its soft quota of 10']);

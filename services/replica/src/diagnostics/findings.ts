@@ -394,8 +394,7 @@ function quotaWarnings(
   soft: number,
 ): { path: string; share: number; problem: string }[] {
   if (hard >= 0 && used > warningThreshold * hard) {
-    const full =
-      used >= hard ? '; writes that exceed the quota are rejected, on the ZooKeeper port only with --zookeeper-enforce-quota' : '';
+    const full = used >= hard ? '; writes that exceed the quota are rejected' : '';
     return [{ path, share: used / hard, problem: `${path} has ${used} ${unit}; its hard quota is ${hard}${full}` }];
   }
   return soft >= 0 && used > soft

@@ -12,7 +12,7 @@ export function reportedSettings(configuration: Configuration, kerberosPrincipal
     'zookeeper-await-migration': zooKeeper.awaitsMigration,
     'zookeeper-allow-plaintext': zooKeeper.allowsPlaintext,
     'zookeeper-address-connections-max': zooKeeper.addressConnectionsMax,
-    'zookeeper-enforce-quota': zooKeeper.enforcesQuota,
+    'zookeeper-quota-warn-only': zooKeeper.quotaWarnsOnly,
     'zookeeper-reconfig': zooKeeper.isReconfigOn,
     'client-connections-max': client.connectionsMax,
     'client-tls-cert': client.tls !== null,

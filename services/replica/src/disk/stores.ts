@@ -8,6 +8,7 @@ import { markDiverged, setDivergedDataAside } from './diverged-data';
 import { ExpectedFiles } from './expected-files';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
+import { restrictAccess } from './restrict-access';
 import { RetainedLog } from './retained-log/retained-log';
 import { RetainedSegment } from './retained-segment';
 import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type StoreUse } from './rocksdb-store';
@@ -67,6 +68,7 @@ export async function openStores(
   if (obstacle !== null) throw new Error(obstacle);
   // Restrict access, because znodes may contain secrets.
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+  restrictAccess(dataDir);
   const divergedCopy = setDivergedDataAside(dataDir);
   if (divergedCopy !== null) options.onDivergedCopy?.(divergedCopy);
   const logMarker = new OpeningMarker(join(dataDir, 'log'));

@@ -14,6 +14,7 @@ import { callRelay } from '../peers/relay-call';
 import { inActiveScope } from '../process/fault-scope';
 import type { Core, Servers } from '../seam';
 import { mayHideUnder } from './hidden-paths';
+import { liftedDenials } from './lifted-denials';
 import { missedEventsPort } from './missed-events';
 import { pastStatesPort } from './past-states';
 import { PeerEvents } from './peer-events';
@@ -67,8 +68,8 @@ export class HistoryService {
     this.engine = engine;
     peers.serveRelay(peerEventsHandler(this.deps, engine), missedEventsPath);
     clients.addRoutes('grove.v1.HistoryService', {
-      GetHistoryInfo: route(decodeGetHistoryInfoRequest, ({ call, path }, reply, caller) =>
-        this.getInfo(engine, { ...call, caller }, path, reply),
+      GetHistoryInfo: route(decodeGetHistoryInfoRequest, ({ call, ...paths }, reply, caller) =>
+        this.getInfo(engine, { ...call, caller }, paths, reply),
       ),
       ListChanges: this.streaming(
         engine,
@@ -108,7 +109,12 @@ export class HistoryService {
     else reply.failed({ code: ErrorCode.NOTEMPTY, message, zxid });
   }
 
-  private getInfo(engine: EngineApi, call: MembershipCall, path: string | undefined, reply: UnaryReply): void {
+  private getInfo(
+    engine: EngineApi,
+    call: MembershipCall,
+    { path, destination }: { path?: string; destination?: string },
+    reply: UnaryReply,
+  ): void {
     const { history } = this.deps;
     let hidden = {};
     const respond = inActiveScope(() =>
@@ -116,6 +122,8 @@ export class HistoryService {
     );
     engine.admitHistoryCall(call, (result) => {
       if (result.ok && path !== undefined) hidden = { mayHideZnodes: mayHideUnder(path, result.value.view) };
+      if (result.ok && path !== undefined && destination !== undefined)
+        hidden = { ...hidden, liftedDenials: liftedDenials(path, destination, result.value.view) };
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else refuse(reply, result);
     });

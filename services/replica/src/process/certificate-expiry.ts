@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { parseCertificates } from '../configuration/pem';
+import { hasSigned, parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 
 const dayMs = 86_400_000;
@@ -23,15 +23,6 @@ export function chainValidity({ cert, ca }: Tls): Validity {
   const byEnd = (one: Validity, other: Validity): number => one.endMs - other.endMs;
   const authority = authorities.map(validityOf).sort(byEnd).slice(-1);
   return [...chain.map(validityOf), ...authority].sort(byEnd)[0] ?? { endMs: NEVER_MS, lifetimeMs: NEVER_MS };
-}
-
-export function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
-  try {
-    return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
-  } catch {
-    // This Node.js version does not support the key type.
-    return false;
-  }
 }
 
 function validityOf({ validFrom, validTo }: X509Certificate): Validity {

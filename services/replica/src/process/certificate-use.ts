@@ -1,17 +1,7 @@
 /** Checks whether a valid certificate works for the connections that a replica makes with it. */
 import { duplexPair } from 'node:stream';
 import { connect, createServer } from 'node:tls';
-import { allowsKeyUsage } from '@grove/http2';
-import { parseCertificates } from '../configuration/pem';
 import { secureOptions, type Tls } from '../configuration/tls';
-
-/** A replica both accepts and opens peer connections, so its peer certificate needs both usages, unless it restricts none. */
-export function missingUsage(side: 'client' | 'peer', cert: Buffer): string | null {
-  const [own] = parseCertificates(cert);
-  const needed = side === 'peer' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
-  if (own === undefined || needed.every((usage) => allowsKeyUsage(own, usage))) return null;
-  return `lacks a key usage that its connections need; reissue it with the extended key usage ${needed.join(' and ')}`;
-}
 
 /**
  * Runs a mutual TLS handshake in memory, as between two replicas that both have these files. Returns the code of the error, or null.

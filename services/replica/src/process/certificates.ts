@@ -3,7 +3,6 @@ import type { CertificateExpiry, Logger } from '@grove/telemetry';
 import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 import { expiresSoon, formatExpiry, timeText, whyNotValid } from './certificate-expiry';
-import { missingUsage } from './certificate-use';
 import { ReloadingTls } from './reloading-tls';
 
 const pollIntervalMs = 2_000;
@@ -30,15 +29,13 @@ export class CertificateManager {
     this.client = client === null ? null : new ReloadingTls('client', client, logger);
     this.peer = peer === null ? null : new ReloadingTls('peer', peer, logger, peerHost);
     this.sides = [this.client, this.peer].filter((side) => side !== null);
+    for (const side of this.sides) side.other = side === this.client ? this.peer : this.client;
   }
 
   /** Starts polling the certificate files for changes, until `stop` is called. */
   start(): void {
     if (this.sides.length === 0) return;
-    for (const side of this.sides) {
-      this.logIfNotYetValid(side);
-      this.logMissingUsage(side);
-    }
+    for (const side of this.sides) this.logIfNotYetValid(side);
     this.logExpiryWarnings();
     this.timer = setInterval(() => {
       this.logExpiryWarnings();
@@ -87,11 +84,6 @@ export class CertificateManager {
     if (reason === null) return;
     const remedy = "correct this machine's clock, or reissue the certificate with a correct clock";
     this.logger.log('error', `the certificate in --${side}-tls-cert ${reason}, so connections fail until then; ${remedy}`);
-  }
-
-  private logMissingUsage({ side, cert }: ReloadingTls): void {
-    const reason = missingUsage(side, cert);
-    if (reason !== null) this.logger.log('error', `the certificate in --${side}-tls-cert ${reason}`);
   }
 
   private logExpiryWarning(side: ReloadingTls): void {

@@ -1,8 +1,8 @@
 /** Detects a replica that others can use without encryption or access control. */
-import { BlockList, isIP } from 'node:net';
 import type { PolicyView } from '@grove/tree';
 import { Right } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
+import { isLoopback } from '../configuration/listen-host';
 
 export interface Exposure {
   readonly name: 'no-tls' | 'no-access-control' | 'plaintext-allowed' | 'anonymous-allowed' | 'no-isolation';
@@ -16,16 +16,6 @@ export interface ListenerSettings {
   readonly client: { readonly tls: object | null; readonly tlsRequire: boolean; readonly allowsPlaintext?: boolean };
   readonly zooKeeper?: { readonly allowsPlaintext: boolean };
   readonly peer: { readonly tls: object | null; readonly allowsPlaintext?: boolean };
-}
-
-const loopback = new BlockList();
-loopback.addSubnet('127.0.0.0', 8);
-loopback.addAddress('::1', 'ipv6');
-
-export function isLoopback(listenHost: string): boolean {
-  const host = listenHost.replace(/^\[(.*)\]$/, '$1');
-  const version = isIP(host);
-  return version === 0 ? host === 'localhost' : loopback.check(host, version === 6 ? 'ipv6' : 'ipv4');
 }
 
 /** Returns why the replica must not listen with these settings, or null if it may. A recovery opens no port, so it skips this check. */
@@ -82,7 +72,7 @@ export function exposuresOf(settings: ListenerSettings, policy: PolicyView | nul
     exposures.push({
       name: requiresCertificate ? 'no-isolation' : 'no-access-control',
       problem: `the replica listens beyond loopback and lets ${callers} write; only znode ACLs protect the data`,
-      remedy: 'create an access policy with `grove access init`, grant each client its paths, then run `grove access close`',
+      remedy: 'create an access policy with `grove access init --open`, grant each client its paths, then run `grove access close`',
     });
   }
   return exposures;

@@ -5,8 +5,9 @@ import { ConfigurationError } from '../configuration/configuration-error';
 import { parseCertificates, isTruncated } from '../configuration/pem';
 import { unreadableFileError } from '../configuration/file-errors';
 import { pemOf, validateTls, type Tls, type TlsOrigin } from '../configuration/tls';
+import { validateAuthorities } from '../configuration/tls-mistakes';
 import { chainValidity, timeText, whyNotValid, type Validity } from './certificate-expiry';
-import { handshakeError, missingUsage } from './certificate-use';
+import { handshakeError } from './certificate-use';
 
 /**
  * Interval at which rejected certificate files are validated again. Validation is repeated because a certificate that is not yet valid
@@ -33,6 +34,8 @@ export class ReloadingTls implements Tls {
   private changed: Contents | ConfigurationError | null = null;
   /** Why the current content of the files is not in use, or an empty string. */
   lastRejection = '';
+  /** The certificates of the other port. */
+  other: Tls | null = null;
   /** The time at which the changed files last failed validation. */
   private refusedMs = -Infinity;
 
@@ -113,8 +116,11 @@ export class ReloadingTls implements Tls {
       }
     }
     const renewed = validateTls(origin, cert, key, ca);
+    const otherCa = this.other?.ca ?? null;
+    if (this.side === 'client') validateAuthorities(ca, otherCa);
+    else validateAuthorities(otherCa, ca);
     const [own] = parseCertificates(cert);
-    const reason = own === undefined || cert.equals(this.current.cert) ? null : (whyNotValid(own, nowMs) ?? missingUsage(this.side, cert));
+    const reason = own === undefined || cert.equals(this.current.cert) ? null : whyNotValid(own, nowMs);
     if (reason !== null) throw new ConfigurationError(`--${name}-cert: the certificate in '${files.cert}' ${reason}.`);
     return renewed;
   }

@@ -575,7 +575,7 @@ test('with --zookeeper-buffer-max-bytes, oversized data is rejected and an overs
   expect(stream.options?.listBytesMax).toBe(1_048_575);
 });
 
-test('hard quotas reject writes if enforced, and otherwise only warn', async () => {
+test('hard quotas reject writes, unless they are set to only warn', async () => {
   const tryDelete = async (): Promise<[boolean | undefined, number | undefined]> => {
     const { client, stream } = await connectWithSession();
     const reply = client.request({ type: 'delete', path: '/a', version: -1 });
@@ -583,11 +583,11 @@ test('hard quotas reject writes if enforced, and otherwise only warn', async () 
     answer(stream, 1, 60, ErrorCode.QUOTAEXCEEDED);
     return [stream.options?.quotaWarnsOnly, (await reply)?.error];
   };
+  expect(await tryDelete()).toEqual([false, ErrorCode.QUOTAEXCEEDED]);
+  await server.close(0);
+  await serve('--zookeeper-quota-warn-only');
   // If quotas are not enforced, the client receives QUOTAEXCEEDED as the generic error code -1.
   expect(await tryDelete()).toEqual([true, -1]);
-  await server.close(0);
-  await serve('--zookeeper-enforce-quota');
-  expect(await tryDelete()).toEqual([false, ErrorCode.QUOTAEXCEEDED]);
 });
 
 test("P12 holds all output while the leader's last confirmation is older than a third of the session timeout", async () => {

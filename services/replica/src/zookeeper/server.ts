@@ -110,7 +110,7 @@ export class ZooKeeperServer {
         encodeUtf8(zooKeeperConfig(parseMembers(data) ?? engine.status().config.members, version, this.host.reconfigDistance?.() ?? null)),
       responseBytesMax: configuration.zooKeeper.bufferBytesMax,
       knowsClientBuffer: configuration.zooKeeper.knowsClientBuffer,
-      enforcesQuota: configuration.zooKeeper.enforcesQuota,
+      enforcesQuota: !configuration.zooKeeper.quotaWarnsOnly,
       // With reconfig, /zookeeper/config lists client ports, to which Curator would move from the rehearsal port.
       reconfigDistance: configuration.zooKeeper.isReconfigOn && !isRehearsal ? () => this.port - clientPort : null,
       runFourLetterWord: (word) => (HTTP_REQUEST.test(word) ? this.refuseHttp() : this.words.answer(word)),

@@ -1,4 +1,5 @@
 import { isMasked } from '@grove/wire/dist/client/acl';
+import { subjectMistake } from '@grove/wire/dist/encoding/certificate-subject';
 import type { Acl } from '../znode';
 
 export type Identity = NonNullable<Acl['identity']>;
@@ -24,7 +25,7 @@ export function validateEntry(entry: Acl, stored: readonly Acl[]): string | null
   if (id === '' && scheme !== 'auth') return 'Enter an ID.';
   if (scheme === 'digest' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(id))
     return 'Enter a user name and a password, or an ID of the form USER:HASH with a base64-encoded SHA-1 hash.';
-  return null;
+  return scheme === 'x509' ? subjectMistake(id) : null;
 }
 
 /**

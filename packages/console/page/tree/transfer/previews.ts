@@ -2,7 +2,7 @@ import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSourc
 import type { Cluster, Source, Step, Znode } from '@grove/subtree';
 import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { callInOrder } from '../in-order';
-import { MAY_BE_INCOMPLETE, mayHideZnodes } from '../policy-restriction';
+import { MAY_BE_INCOMPLETE, checkDenials, mayHideZnodes } from '../policy-restriction';
 import type { Notice } from './notice';
 import type { Task } from './task';
 import { checkLimits, dataBytesOf } from './znode-record';
@@ -35,6 +35,7 @@ export const openAclNotice: Notice = { text: 'New znodes get the default ACL, wh
 export async function previewCopy({ keepsAcls, ...request }: CopyRequest, cluster: Cluster, task: Task): Promise<Preview> {
   const { source, destination, isMove } = request;
   if (isMove) await checkDeletable(cluster, source);
+  await checkDenials(source, destination, isMove, task.signal);
   const { znodes, omissions } = await readSubtree(cluster, { ...request, withAcls: keepsAcls }, task);
   const notices = [
     ...(isMove ? [] : omissions),

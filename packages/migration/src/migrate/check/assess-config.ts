@@ -61,7 +61,7 @@ function assessTimeouts(settings: ServerSettings, result: Assessment): void {
     result.set('--session-timeout-default-ms', defaultMs, 'must be within these bounds');
 }
 
-function assessLimits(settings: ServerSettings, { largest }: DataSurvey, result: Assessment): void {
+function assessLimits(settings: ServerSettings, { largest, hardQuotas }: DataSurvey, result: Assessment): void {
   const buffer = settings.integer('jute.maxbuffer') ?? 0;
   if (buffer > Math.max(GroveLimit.dataBytesDefault, largest.bytes))
     result.set('--data-max-bytes', Math.min(buffer, GroveLimit.dataBytesMax), 'jute.maxbuffer');
@@ -72,7 +72,14 @@ function assessLimits(settings: ServerSettings, { largest }: DataSurvey, result:
     result.set('--zookeeper-address-connections-max', Math.min(connections, GroveLimit.addressConnectionsMax), 'maxClientCnxns');
   if ((settings.integer('maxCnxns') ?? 0) > 0)
     result.find('warning', 'unknown-keys', 'maxCnxns is not converted; see --client-connections-max');
-  if (settings.isOn('enforceQuota')) result.set('--zookeeper-enforce-quota', null, 'enforceQuota');
+  if (!settings.isOn('enforceQuota') && hardQuotas.count > 0) {
+    result.set('--zookeeper-quota-warn-only', null, 'enforceQuota is off');
+    result.find(
+      'warning',
+      'enforce-quota',
+      `ZooKeeper does not enforce its hard quotas (${hardQuotas.text}), so clients may exceed them. After the switch, check \`grove quota list\`, and remove --zookeeper-quota-warn-only to enforce them`,
+    );
+  }
   if (settings.isOn('reconfigEnabled')) result.set('--zookeeper-reconfig', null, 'reconfigEnabled');
   const reapMs = settings.integer('znode.container.checkIntervalMs');
   if (reapMs !== undefined) result.set('--reap-interval-ms', clampTimeout(reapMs), 'znode.container.checkIntervalMs');

@@ -58,11 +58,7 @@ function assessQuotas(quotas: ReadonlySet<string>, result: Assessment): void {
     );
   if (quotas.size > QUOTAS_MAX)
     result.find('blocker', 'quotas', `There are ${quotas.size} quotas, and Grove's limit is ${QUOTAS_MAX}; remove some with delquota`);
-  result.find(
-    'note',
-    'quotas',
-    'Quotas are imported, and Grove recomputes their usage. Hard limits always apply to gRPC clients, and to ZooKeeper clients only with --zookeeper-enforce-quota',
-  );
+  result.find('note', 'quotas', 'Quotas are imported, and Grove recomputes their usage. Hard limits always apply to gRPC clients');
 }
 
 /** Assesses the servers and their logs. */

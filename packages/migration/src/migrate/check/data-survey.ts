@@ -1,4 +1,4 @@
-import { whyNotImportable } from '@grove/tree';
+import { limitsOf, whyNotImportable } from '@grove/tree';
 import type { ImportedZnode } from '@grove/wire';
 import type { Terminal } from '../context';
 import { eachZnode } from '../source/each-znode';
@@ -37,6 +37,8 @@ export class DataSurvey {
   readonly unusedContainers = new Tally();
   /** The paths that have a quota. */
   readonly quotas = new Set<string>();
+  /** The paths whose quota has a hard limit. */
+  readonly hardQuotas = new Tally();
   readonly aclSchemes = new Set<string>();
   /** The names of the `sasl` identities in the ACLs. */
   readonly saslNames = new Set<string>();
@@ -62,7 +64,11 @@ export class DataSurvey {
     if (fault !== null) this.unimportable.add(`${path}: ${fault}`);
     if (kind === 'container' && znode.creations === 0) this.unusedContainers.add(path);
     const limited = LIMITS_ZNODE.exec(path)?.[1];
-    if (limited !== undefined) this.quotas.add(limited);
+    if (limited !== undefined) {
+      this.quotas.add(limited);
+      const { countHard, bytesHard } = limitsOf(znode.data ?? new Uint8Array(0), 0, bytes);
+      if (countHard >= 0 || bytesHard >= 0) this.hardQuotas.add(limited);
+    }
     for (const { identity } of acl) {
       this.aclSchemes.add(identity.scheme);
       if (identity.scheme === 'sasl') this.saslNames.add(identity.id);

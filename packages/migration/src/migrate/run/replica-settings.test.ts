@@ -27,15 +27,19 @@ interface Case {
   readonly server?: Partial<ServerNeeds>;
   readonly saslNames?: readonly string[];
   readonly sessions?: number;
+  readonly hasHardQuota?: boolean;
   readonly unread?: Target['unread'];
   readonly policy?: Partial<AccessPolicy>;
 }
 
-function assessCase({ servers = [''], replicas = [''], server, saslNames, sessions = 1, unread = [], policy }: Case): Finding[] {
+function assessCase(given: Case): Finding[] {
+  const { servers = [''], replicas = [''], server, saslNames, sessions = 1, unread = [], policy } = given;
+  const survey = new DataSurvey();
+  if (given.hasHardQuota === true) survey.hardQuotas.add('/a');
   const needs = servers.map((text, at): ServerNeeds => {
     const values = parse(`tickTime=2000 clientPort=2181 ${text}`);
     const assessment = new Assessment();
-    assessConfig({ values, hasZooCfg: true, jaas: server?.jaas ?? undefined }, new DataSurvey(), assessment);
+    assessConfig({ values, hasZooCfg: true, jaas: server?.jaas ?? undefined }, survey, assessment);
     return { label: `zk${at + 1}`, host: `zk${at + 1}`, listenHost: '', settings: assessment.settings, values, jaas: null, ...server };
   });
   const target: Target = {
@@ -135,8 +139,11 @@ test.each<[Case, RegExp]>([
   [{ servers: ['maxClientCnxns=0'], replicas: ['zookeeper-address-connections-max=900'] }, /^blocker client-limits .*-max 0$/],
   [{ sessions: 101 }, /^blocker client-limits .*--client-connections-max/],
   [{ servers: ['jute.maxbuffer=2000000'] }, /^blocker client-limits .*--data-max-bytes 2000000$/],
-  [{ servers: ['enforceQuota=true'] }, /^blocker enforce-quota .*with --zookeeper-enforce-quota/],
-  [{ replicas: ['zookeeper-enforce-quota'] }, /^blocker enforce-quota .*without --zookeeper-enforce-quota/],
+  [{ hasHardQuota: true }, /^blocker enforce-quota .*with --zookeeper-quota-warn-only/],
+  [
+    { hasHardQuota: true, servers: ['enforceQuota=true'], replicas: ['zookeeper-quota-warn-only'] },
+    /^blocker enforce-quota .*without --zookeeper-quota-warn-only/,
+  ],
   [{ servers: ['maxSessionTimeout=60000'] }, /^warning session-timeouts .*--session-timeout-max-ms 60000$/],
 ])('%#: a mismatch is found: %j', (overrides, expected) => {
   expect(findingsOf(overrides)).toEqual([expect.stringMatching(expected)]);

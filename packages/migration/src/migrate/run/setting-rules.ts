@@ -43,7 +43,7 @@ export const SETTING_RULES: readonly SettingRule[] = [
   { topic: 'superusers', problem: ifNeeded('superuser-x509', "ZooKeeper's superuser would lose its permissions") },
   { topic: 'client-limits', problem: addressConnections },
   { topic: 'client-limits', problem: dataSize },
-  { topic: 'enforce-quota', problem: same('zookeeper-enforce-quota', 'quotas would be enforced differently than in ZooKeeper') },
+  { topic: 'enforce-quota', problem: same('zookeeper-quota-warn-only', 'quotas would be enforced differently than in ZooKeeper') },
   { topic: 'reconfig', severity: 'warning', problem: present('zookeeper-reconfig', 'reconfig requests would fail') },
   ...['session-timeout-min-ms', 'session-timeout-max-ms'].map((flag): SettingRule => ({
     topic: 'session-timeouts',

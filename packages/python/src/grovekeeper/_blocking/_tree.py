@@ -180,7 +180,9 @@ class Tree:
         acl: Iterable[Acl] | None = None,
         timeout: float | None = None,
     ) -> PutResult:
-        """Creates a znode or replaces its data, in one write. `parents` and `acl` apply only to a new znode.
+        """Creates a znode or replaces its data, in one write.
+
+        With `acl`, raises InvalidAclError if the znode exists with another ACL.
 
         With `expected_mzxid`, raises BadVersionError unless the znode's `stat.mzxid` has that value; -1 requires that
         the znode does not exist.
@@ -202,7 +204,8 @@ class Tree:
         """Stores `change(znode)` with compare-and-set, and returns the new znode. A missing znode is passed as None.
 
         If another client writes first, `change` is called again, so it must have no side effects. Raises
-        BadVersionError if the conflicts last until the timeout. An exception from `change` cancels the update.
+        BadVersionError if the conflicts last until the timeout. An exception from `change` cancels the update. `acl`
+        works as in `put`.
         """
         deadline = self._connection.deadline(timeout)
         read = pb.Request(get_data=pb.GetDataRequest(path=checked_path(path)))

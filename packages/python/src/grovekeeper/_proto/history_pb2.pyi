@@ -82,15 +82,17 @@ class HistoryRange(_message.Message):
     def __init__(self, first: _Optional[_Union[HistoryPoint, _Mapping]] = ..., last: _Optional[_Union[HistoryPoint, _Mapping]] = ...) -> None: ...
 
 class GetHistoryInfoRequest(_message.Message):
-    __slots__ = ("path", "call")
+    __slots__ = ("path", "destination", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
+    DESTINATION_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
+    destination: str
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., destination: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class GetHistoryInfoResponse(_message.Message):
-    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid", "data_copies", "may_hide_znodes")
+    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid", "data_copies", "may_hide_znodes", "lifted_denials")
     REPLICA_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -100,6 +102,7 @@ class GetHistoryInfoResponse(_message.Message):
     PURGED_ZXID_FIELD_NUMBER: _ClassVar[int]
     DATA_COPIES_FIELD_NUMBER: _ClassVar[int]
     MAY_HIDE_ZNODES_FIELD_NUMBER: _ClassVar[int]
+    LIFTED_DENIALS_FIELD_NUMBER: _ClassVar[int]
     replica: int
     ranges: _containers.RepeatedCompositeFieldContainer[HistoryRange]
     bytes: int
@@ -109,7 +112,8 @@ class GetHistoryInfoResponse(_message.Message):
     purged_zxid: int
     data_copies: _containers.RepeatedScalarFieldContainer[str]
     may_hide_znodes: bool
-    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ..., may_hide_znodes: bool = ...) -> None: ...
+    lifted_denials: int
+    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ..., may_hide_znodes: bool = ..., lifted_denials: _Optional[int] = ...) -> None: ...
 
 class PastZnode(_message.Message):
     __slots__ = ("path", "data", "no_data", "stat", "acl", "unreadable")

@@ -35,7 +35,7 @@ An identity is one of:
 Permissions are "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
 
 A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
-is denied. The znode's own ACL must also allow the operation.`;
+is denied. The znode's own ACL must also allow the operation. Paths and identities have no wildcards.`;
 
 const accessHelp = `${identityHelp}
 
@@ -45,16 +45,16 @@ Examples:
   grove access user add billing-app
   grove access role add billing user:billing-app group:billing
   grove access grant /billing role:billing all
-  grove access deny /billing/keys group:interns
-  grove access close                                     allow only what the rules grant`;
+  grove access deny /billing/keys group:interns`;
 
 const initHelp = `
 Requires the superuser that is configured on the replicas. The superuser can also restore access if you lock
-yourself out. Without --closed, all clients keep their current access until you run "grove access close".
+yourself out. Afterwards, only administrators have access. For a cluster that is in use, pass --open, grant each
+client its paths, and then run "grove access close". A policy without users and rules keeps its roles.
 
 Examples:
   grove --auth digest:super:SECRET access init alice
-  grove --auth digest:super:SECRET access init group:platform --closed`;
+  grove --auth digest:super:SECRET access init group:platform --open`;
 
 const applyHelp = `
 The file uses the format that "grove access show --json" prints. Users and revoked certificates are not changed.
@@ -79,7 +79,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     'create the access policy and its first administrator. The administrator is either a new user (default name: admin) or an existing identity such as group:NAME',
     initAccess,
   )
-    .option('--closed', 'deny access to everyone except the administrator')
+    .option('--open', 'let all clients keep their access until grove access close')
     .option(...passwordFile)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);

@@ -1,7 +1,7 @@
-import { ErrorCode, createPolicy, newUser, readPolicy } from '@grove/client';
+import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy } from '@grove/client';
 import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
 import { bytesOfFile, type Context } from '../../client/context';
-import { usageError } from '../../errors/cli-error';
+import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
 import { editPolicy, withPolicy } from '../../client/policy-edit';
@@ -16,36 +16,50 @@ const initFailures: ReadonlyMap<number, string> = new Map([
     'only the superuser can create the first administrator. If you passed --auth, check its user name and password. Otherwise start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
       'openssl dgst -binary -sha1 | openssl base64)", and pass --auth digest:super:SECRET to this command',
   ],
-  [
-    ErrorCode.NODEEXISTS,
-    `${POLICY_PATH} already exists; view the policy with \`grove access show\`. If that command finds no policy, delete the znode and try again`,
-  ],
+  [ErrorCode.NONODE, `${POLICY_PATH} exists, but is not an access policy; delete the znode and try again`],
 ]);
 
 export async function initAccess(
   context: Context,
   administrator = ADMIN_ROLE,
-  options: PasswordOptions & { readonly closed?: boolean } = {},
+  options: PasswordOptions & { readonly open?: boolean } = {},
 ): Promise<void> {
   const name = administrator.replace(/^user:/, '');
-  const isOpen = options.closed !== true;
+  const isOpen = options.open === true;
+  const member = name.includes(':') ? name : `user:${name}`;
   const create = (password?: string): Promise<void> =>
     withPolicy(
       context,
-      async (client) =>
-        createPolicy(client, {
+      async (client) => {
+        const policy: AccessPolicy = {
           anonymous: isOpen,
           users: password === undefined ? [] : [await newUser(name, password)],
-          roles: [{ name: ADMIN_ROLE, members: [password === undefined ? name : `user:${name}`] }],
+          roles: [{ name: ADMIN_ROLE, members: [member] }],
           rules: isOpen ? [{ path: '/', who: ANYONE, allow: rightNames }] : [],
-        }),
+        };
+        await createPolicy(client, policy).catch((error: unknown) => {
+          if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
+          return changePolicy(client, (before) => ({ ...before, ...policy, roles: withAdministrator(before, member) }));
+        });
+      },
       initFailures,
     );
   await (name.includes(':') ? create() : withPassword(context, name, options, create));
-  if (isOpen)
-    context.terminal.note(
-      'The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.',
+  context.terminal.note(
+    isOpen
+      ? 'The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.'
+      : 'Only administrators have access now. Admit other clients with `grove access grant`.',
+  );
+}
+
+/** Adds an administrator to the roles of a policy that has no users or rules yet, such as the one that `grove init` creates. */
+function withAdministrator({ users, roles, rules }: AccessPolicy, member: string): AccessPolicy['roles'] {
+  if (users.length + rules.length > 0)
+    throw new CliError(
+      `the access policy already exists; view it with \`grove access show\`, and add an administrator with \`grove access user add\` and \`grove access role add ${ADMIN_ROLE}\``,
     );
+  const admin = roles.find(({ name }) => name === ADMIN_ROLE);
+  return [{ name: ADMIN_ROLE, members: [...new Set([...(admin?.members ?? []), member])] }, ...roles.filter((role) => role !== admin)];
 }
 
 export async function showPolicy(context: Context): Promise<void> {
@@ -80,14 +94,10 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
   if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
   const listed = userNamesIn(value, file);
   let absent: readonly string[] = [];
-  await editPolicy(
-    context,
-    ({ users }) => {
-      absent = listed.filter((name) => !users.some((user) => user.name === name));
-      return { ...parsed, users };
-    },
-    { isReplacement: true },
-  );
+  await editPolicy(context, ({ users }) => {
+    absent = listed.filter((name) => !users.some((user) => user.name === name));
+    return { ...parsed, users };
+  });
   if (absent.length > 0)
     context.terminal.note(
       `"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`,

@@ -11,15 +11,11 @@ function ruleAdder(effect: 'allow' | 'deny') {
     checkPath(path);
     checkIdentity(identity);
     const permissions = parsePermissions(text);
-    return editPolicy(
-      context,
-      ({ rules }) => {
-        const before = rules.find((rule) => rule.path === path && rule.who === identity);
-        const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
-        return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
-      },
-      { identityArguments: [identity] },
-    );
+    return editPolicy(context, ({ rules }) => {
+      const before = rules.find((rule) => rule.path === path && rule.who === identity);
+      const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
+      return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
+    });
   };
 }
 
@@ -57,16 +53,12 @@ export function withoutRights(
 
 export function addToRole(context: Context, name: string, members: readonly string[]): Promise<void> {
   members.forEach(checkIdentity);
-  return editPolicy(
-    context,
-    ({ roles }) => {
-      const before = roles.find((role) => role.name === name);
-      return {
-        roles: [...roles.filter((role) => role !== before), { name, members: [...new Set([...(before?.members ?? []), ...members])] }],
-      };
-    },
-    { identityArguments: members },
-  );
+  return editPolicy(context, ({ roles }) => {
+    const before = roles.find((role) => role.name === name);
+    return {
+      roles: [...roles.filter((role) => role !== before), { name, members: [...new Set([...(before?.members ?? []), ...members])] }],
+    };
+  });
 }
 
 export function removeFromRole(context: Context, name: string, members: readonly string[]): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { durationIn } from '../../input/duration';
-import { addRecursiveOption, parsePositiveInteger, lazily } from '../declaration';
+import { ignoreDenialsOption, addRecursiveOption, parsePositiveInteger, lazily } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const drillBackup = lazily(async () => (await import('./backup-drill.js')).drillBackup);
@@ -149,6 +149,7 @@ function addSourceCommands(parent: Command, toAction: ToAction): void {
     .command('restore <backup> [path] [target]')
     .description('restore a subtree from a backup into the running cluster')
     .option('--dry-run', 'print the plan without changing anything')
+    .option(...ignoreDenialsOption)
     .option('--missing-only', 'create missing znodes and leave existing ones unchanged')
     .option('--force', 'create missing znodes and overwrite data and ACLs that differ');
   addMomentOptions(restore).addHelpText('after', restoreHelp).action(toAction(restoreBackup));

@@ -18,6 +18,7 @@ import type { SourceOptions } from './continuous-source';
 import { loadBackup } from './load-backup';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
+import { checkDenials } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, megabytes } from '../../output/format';
@@ -30,6 +31,7 @@ export interface RestoreCommandOptions extends SourceOptions {
   readonly force?: boolean;
   readonly missingOnly?: boolean;
   readonly dryRun?: boolean;
+  readonly ignoreDenials?: boolean;
 }
 
 export async function restoreBackup(
@@ -70,6 +72,7 @@ export async function restoreBackup(
           `${target} already exists. Use --missing-only to create only missing znodes, use --force to also overwrite znodes that differ, or add a different target path after ${path}`,
         );
       }
+      await checkDenials(client, { source: path, destination: target, ignoreDenials: options.ignoreDenials });
       const [missing] = await missingAncestors(cluster, target);
       if (missing !== undefined && target !== path)
         throw new CliError(`${missing} does not exist; create it first (grove create -p ${parentOf(target)})`);

@@ -5,7 +5,6 @@ import { unlessInterrupted } from '../../client/context';
 import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
 import { probeAgain, probeAllReplicas } from '../../diagnostics/probe-replicas';
-import { readableCredentials } from '../../diagnostics/readable-credentials';
 import { CliError } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
@@ -14,15 +13,14 @@ import type { Piece } from '../../output/piece';
 const POLL_INTERVAL_MS = 100;
 /** These findings describe the configuration, which may be deliberate, and not the cluster's health. */
 const SECURITY_FINDINGS: ReadonlySet<string> = new Set([
-  ...['no-tls', 'plaintext-allowed', 'peer-ca-shared', 'client-ca-public', 'ca-key-on-host'],
-  ...['no-access-control', 'anonymous-allowed', 'no-isolation', 'rule-ineffective'],
-  ...['no-superuser', 'superuser-password-weak', 'no-audit-log', 'no-quotas', 'quota-not-enforced', 'backup-unencrypted', 'files-readable'],
+  ...['no-tls', 'plaintext-allowed', 'no-access-control', 'anonymous-allowed', 'no-isolation', 'rule-ineffective'],
+  ...['no-superuser', 'superuser-password-weak', 'no-audit-log', 'no-quotas', 'backup-unencrypted'],
 ]);
 
 /** Prints the cluster's health findings. Returns exit code 1 if any finding has the severity `problem`. */
 export async function check(context: Context): Promise<number> {
   const cluster = await unlessInterrupted(context.terminal, pollCluster(context));
-  const findings = [...diagnoseCluster(cluster), ...readableCredentials(context)];
+  const findings = diagnoseCluster(cluster);
   const isHealthy = findings.every(({ severity }) => severity !== 'problem');
   if (context.output === 'json') context.terminal.out(json(asJson(cluster, findings, isHealthy)));
   else context.terminal.out(...findings.flatMap(piecesOf), summaryLine(cluster, findings));

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { parseMoment, parseMomentOrNow } from '../../input/moment';
-import { addRecursiveOption, lazily, parseInteger } from '../declaration';
+import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const LOG_LIMIT = 20;
@@ -105,6 +105,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .requiredOption('--at <moment>', 'the moment to return to', parseMoment)
     .option('--to <path>', 'write the subtree to this path, and leave the original as it is')
     .option('--acl <acl>', 'with --to: use this ACL for every znode; required if the ACLs have digest entries')
+    .option(...ignoreDenialsOption)
     .option('--dry-run', 'print the plan without changing anything')
     .option('--overwrite', 'also restore the data and ACL of znodes that were changed since the moment')
     .option('--delete-newer', 'also delete znodes that were created since the moment')

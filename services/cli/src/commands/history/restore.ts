@@ -6,7 +6,7 @@ import { isReservedIn } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
+import { checkDenials, incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
 import { suggestedCommand } from '../../client/suggested-command';
 import { hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
@@ -26,6 +26,7 @@ export interface RestoreCommandOptions {
   readonly at: HistoryMoment;
   readonly to?: string;
   readonly acl?: string;
+  readonly ignoreDenials?: boolean;
   readonly dryRun?: boolean;
   readonly overwrite?: boolean;
   readonly deleteNewer?: boolean;
@@ -76,6 +77,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
     return planned;
   };
   const result = await withHistory(context, async (client) => {
+    await checkDenials(client, { source: path, destination: to ?? path, ignoreDenials: options.ignoreDenials });
     let planned = await planFor(client, at);
     state.mayBeIncomplete = recursive && (await mayHideZnodes(context, client, path));
     if (state.mayBeIncomplete) terminal.note(incompleteExportWarning(path, 'restore'));
@@ -163,6 +165,7 @@ function repeatCommand(context: Context, path: string, zxid: number, options: Re
   const flags = [
     ...(options.to === undefined ? [] : ['--to', options.to]),
     ...(options.acl === undefined ? [] : ['--acl', options.acl]),
+    options.ignoreDenials === true && '--ignore-denials',
     options.overwrite === true && '--overwrite',
     options.deleteNewer === true && '--delete-newer',
     options.missingOnly === true && '--missing-only',

@@ -22,6 +22,7 @@ import { TestAuthority } from '../../../../replica/src/testing/certificates.test
 const DIGEST = `super:${'A'.repeat(27)}=`;
 const withAcl = (scheme: string, id: string): ImportedZnode => znodeAt('/a', { acl: [{ rights: 31, identity: { scheme, id } }] });
 const quota = (path: string): ImportedZnode => znodeAt(`/zookeeper/quota${path}/zookeeper_limits`);
+const hardQuota: ImportedZnode = { ...quota('/a'), data: Buffer.from('count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=5') };
 
 function assessed(lines: string, znodes: readonly ImportedZnode[] = []): Assessment {
   const survey = new DataSurvey();
@@ -45,7 +46,8 @@ describe('the printed settings', () => {
     ['tickTime=10 minSessionTimeout=-1', '--session-timeout-min-ms 100 --session-timeout-max-ms 200 --session-timeout-default-ms 200'],
     ['minSessionTimeout=90000', '--session-timeout-max-ms 90000 --session-timeout-default-ms 90000'],
     ['maxSessionTimeout=2147483647', '--session-timeout-max-ms 86400000'],
-    ['maxClientCnxns=60 enforceQuota=true reconfigEnabled=true', '-connections-max 60 --zookeeper-enforce-quota --zookeeper-reconfig'],
+    ['maxClientCnxns=60 enforceQuota=true reconfigEnabled=true', '-connections-max 60 --zookeeper-reconfig'],
+    ['enforceQuota=yes', '--zookeeper-quota-warn-only', [hardQuota]],
     ['jute.maxbuffer=0xa00000', '--data-max-bytes 10485760'],
     ['jute.maxbuffer=010000000', '--data-max-bytes 2097152'],
     ['clientPort=2181 clientPortAddress=127.0.0.1', '--zookeeper-port 2181 --listen-host 127.0.0.1'],
@@ -120,6 +122,8 @@ test.each<[string, string, ImportedZnode[]]>([
   ['blocker digest-algorithm', 'DigestAuthenticationProvider.digestAlg=SHA3-256', [withAcl('digest', DIGEST)]],
   ['blocker ttl-emulation', 'emulate353TTLNodes=true', []],
   ['blocker znodes', '', [withAcl('custom', 'x')]],
+  ['warning enforce-quota', '', [hardQuota]],
+  ['', 'enforceQuota=true', [hardQuota]],
   ['blocker quotas', '', [quota('/a'), quota('/a/b/c')]],
   ['', '', [quota('/a'), quota('/ab'), znodeAt('/used', { kind: 'container', creations: 1 })]],
   ['warning containers', '', [znodeAt('/unused', { kind: 'container' })]],
@@ -131,7 +135,7 @@ test.each<[string, string, ImportedZnode[]]>([
 test.each([
   ['kerberos.removeHostFromPrincipal=True', '--kerberos-remove-host'],
   ['kerberos.removeRealmFromPrincipal=yes', '--kerberos-remove-realm'],
-  ['enforceQuota=yes', '--zookeeper-enforce-quota'],
+  ['enforceQuota=false', '--zookeeper-quota-warn-only'],
   ['admin.serverAddress=127.0.0.1', '--zookeeper-admin-port'],
   ['server.1=a:1:2;;2281', '--zookeeper-admin-port'],
   ['server.1=a:1:2;;2281', '--zookeeper-allow-plaintext'],

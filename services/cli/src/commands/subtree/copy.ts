@@ -8,7 +8,7 @@ import { explainFailedCall } from '../../client/connection-error';
 import { isReservedIn } from '../../client/chroot';
 import { Interrupted, checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
-import { incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
+import { checkDenials, incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
@@ -25,6 +25,7 @@ export interface CopyOptions {
   readonly force?: boolean;
   readonly parents?: boolean;
   readonly acl?: string;
+  readonly ignoreDenials?: boolean;
 }
 
 interface CopyRequest extends CopyOptions {
@@ -133,6 +134,7 @@ async function transferSubtree(
   if (ancestors.length > 0 && request.parents !== true) {
     throw new CliError(`NONODE: ${parentOf(destination)} does not exist; use --parents to create it`);
   }
+  await checkDenials(client, request);
   // The source is listed before the first write, so that a znode that cannot be copied leaves no partial copy.
   const options = { source, destination, isMove, withAcls: acl === null };
   const found = new Progress(terminal, 'found');

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { UNDO_HINT_ZNODES_MIN } from '../../output/help-constants';
-import { addRecursiveOption, parseInteger, lazily } from '../declaration';
+import { addRecursiveOption, ignoreDenialsOption, parseInteger, lazily } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const copy = lazily(async () => (await import('./copy.js')).copy);
@@ -27,6 +27,7 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
+  - The command fails if the destination lacks a denial that protects the source. For cp, only reading counts.
   - A parent continues its numbering, unless it is an empty container.
   - If the ACL of a source znode denies reading, the command fails before its first write.
   - A znode whose ACL does not let you create its children has a temporary ACL until the command ends.
@@ -67,7 +68,8 @@ export function addSubtreeCommands(program: Command, toAction: ToAction): void {
       .description(description)
       .option('-f, --force', 'overwrite an existing destination')
       .option('-p, --parents', 'create missing parents of the destination')
-      .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source');
+      .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source')
+      .option(...ignoreDenialsOption);
   addRecursiveOption(transfer('cp', 'copy a znode or a subtree'), 'also copy all descendants')
     .addHelpText('after', copyHelp)
     .action(toAction(copy));

@@ -95,7 +95,7 @@ function line({ result }: MultiPartResult): string {
 export async function multi(context: Context, file: string): Promise<void> {
   const bytes = file === '-' ? await context.terminal.readStdin() : await readFile(file);
   const parts = parseMulti(parseJsonFile(bytes, file === '-' ? 'standard input' : file));
-  for (const part of parts) if (part.type === 'create') checkIdentities(context, (part.acl ?? []).map(formatAcl).join());
+  for (const part of parts) if (part.type === 'create') checkIdentities((part.acl ?? []).map(formatAcl).join());
   const hasEphemeral = parts.some((part) => part.type === 'create' && part.kind === 'ephemeral');
   const inSession = (hasEphemeral ? context.withShellClient : undefined) ?? withClient;
   try {

@@ -94,7 +94,7 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
   const add = (name: string, description: string): Command => program.command(name).description(description);
   add('put <path> [data]', `create a znode or replace its data; "-" reads the data from stdin`)
     .option('-f, --file <file>', 'read the data from a file')
-    .option('-a, --acl <list>', 'ACL of the znodes that are created (default: world:anyone:cdrwa)')
+    .option('-a, --acl <list>', 'ACL of the znodes that are created (default: world:anyone:cdrwa); fail if the znode has another ACL')
     .addHelpText('after', putHelp)
     .action(toAction(put));
   add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')

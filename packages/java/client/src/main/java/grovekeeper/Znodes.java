@@ -159,7 +159,10 @@ public sealed class Znodes permits GroveClient {
         return Stat.of(write(getSetDataMethod(), request.build(), path, false).getStat());
     }
 
-    /** Replaces a znode's data, or creates a persistent znode. The options can be {@code PARENTS} and {@code acl}. */
+    /**
+     * Replaces a znode's data, or creates a persistent znode. The options can be {@code PARENTS} and {@code acl}. With
+     * {@code acl}, the write fails with INVALIDACL if the znode exists with another ACL.
+     */
     public Stat put(String path, byte[] data, CreateOption... options) throws InterruptedException {
         return Stat.of(write(getPutMethod(), putRequest(path, data, options).build(), path, false)
                 .getStat());
