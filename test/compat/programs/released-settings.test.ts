@@ -149,8 +149,8 @@ describe('replica settings of the latest release', () => {
   it.each(documented.filter(({ flag }) => REMOVED.includes(flag)))('--$flag is refused with the advice to remove it', ({ flag, value }) => {
     const args = required.flatMap((setting) => [`--${setting.flag}`, setting.value]);
     const refusal = (name: string): object => ({ type: 'mistake', message: expect.stringMatching(`${name} .*remove it`) as string });
-    expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? ''], {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
-    expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? '' }, 'grove-0', '1')).toEqual(refusal(variableOf(flag)));
+    expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? []].flat(), {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
+    expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? 'true' }, 'grove-0', '1')).toEqual(refusal(variableOf(flag)));
   });
 
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(

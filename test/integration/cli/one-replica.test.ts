@@ -322,9 +322,11 @@ test(
     };
     const [server, admin] = [authority.issue('CN=server'), authority.issue('CN=admin')];
     const [ca, cert, key] = [file('ca.crt', authority.cert), file('server.crt', server.cert), file('server.key', server.key)];
-    const tls = ['client', 'peer'].flatMap((port) =>
-      Object.entries({ ca, cert, key }).map(([name, path]) => [`${port}-tls-${name}`, path]),
-    );
+    const peer = new TestAuthority('CN=peers').issue('CN=peer');
+    const tls = [
+      ...Object.entries({ ca, cert, key }).map(([name, path]) => [`client-tls-${name}`, path]),
+      ...(['ca', 'cert', 'key'] as const).map((name) => [`peer-tls-${name}`, file(`peer-${name}`, peer[name])]),
+    ];
     const flags = { ...(Object.fromEntries(tls) as Record<string, string>), ...superuser.flags, 'superuser-x509': 'CN=admin' };
     const unused = await freePorts(3);
     const cluster = await startMisaddressed({ name: 'reach-tls', flags, directory }, (id) => `127.0.0.1:${unused[id - 1]}`);
