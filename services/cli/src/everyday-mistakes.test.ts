@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
 import { CliError, formatError } from './errors/cli-error';
 import { explainForCommand } from './client/command-remedies';
-import type { Context } from './client/context';
 import { checkIdentityArguments } from './input/identity-mistakes';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture, RunResult } from './run-grove.testkit';

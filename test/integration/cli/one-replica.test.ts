@@ -322,7 +322,8 @@ test(
     };
     const [server, admin] = [authority.issue('CN=server'), authority.issue('CN=admin')];
     const [ca, cert, key] = [file('ca.crt', authority.cert), file('server.crt', server.cert), file('server.key', server.key)];
-    const peer = new TestAuthority('CN=peers').issue('CN=peer');
+    const peers = new TestAuthority('CN=Peers');
+    const peer = { ...peers.issue('CN=peer'), ca: peers.cert };
     const tls = [
       ...Object.entries({ ca, cert, key }).map(([name, path]) => [`client-tls-${name}`, path]),
       ...(['ca', 'cert', 'key'] as const).map((name) => [`peer-tls-${name}`, file(`peer-${name}`, peer[name])]),

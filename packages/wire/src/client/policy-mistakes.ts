@@ -30,7 +30,9 @@ const EMPTY: Pick<AccessPolicy, 'roles' | 'rules'> = { roles: [], rules: [] };
  */
 export function policyMistakes(policy: typeof EMPTY, before = EMPTY): PolicyMistake[] {
   const mistakes: PolicyMistake[] = [];
-  const add = (summary: string, message: string | null): void => void (message !== null && mistakes.push({ summary, message }));
+  const add = (summary: string, message: string | null): void => {
+    if (message !== null) mistakes.push({ summary, message });
+  };
   const membersBefore = new Map(before.roles.map(({ name, members }) => [name, new Set(members)]));
   for (const [at, { name, members }] of policy.roles.entries())
     for (const [index, member] of members.entries())

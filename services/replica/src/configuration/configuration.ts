@@ -5,7 +5,7 @@ import { parseAllowedHosts } from './allowed-hosts';
 import { backupSettings, type BackupSettings } from './backup-settings';
 import { parseOrigins } from './browser-origins';
 import { parseCommandLine, type EarlyExit, type Environment } from './command-line';
-import { rejectCommonPassword } from './common-password';
+import { rejectCommonPassword } from './guessable-password';
 import { ConfigurationError } from './configuration-error';
 import { validateNames, validatePorts, validateTimeouts, withDerivedHeartbeat } from './constraints';
 import { kerberosSettings, type KerberosSettings } from './kerberos';
