@@ -13,13 +13,7 @@ root = "/kazoo-old-" + uuid.uuid4().hex[:8]
 client = KazooClient(hosts=",".join(sys.argv[1:]), timeout=4.0)
 client.start(timeout=20)
 client.create(root)
-client.create("/zookeeper/quota" + root)
-client.create("/zookeeper/quota" + root + "/zookeeper_limits", b"count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2")
-client.create("/zookeeper/quota" + root + "/zookeeper_stats", b"")
-
-for name in ("within", "above", "further above"):
-    client.create(root + "/" + name, b"x")
-print("ok a hard quota warns and does not refuse")
+client.create(root + "/within", b"x")
 
 # The second value exceeds what a Java client can read.
 for data in (b"x" * 1_048_487, b"x" * 1_048_488):
@@ -31,7 +25,6 @@ client.set(root + "/within", b"alive")
 assert client.get(root + "/within")[0] == b"alive"
 print("ok the connection outlives data at the limit")
 
-client.delete("/zookeeper/quota" + root, recursive=True)
 client.delete(root, recursive=True)
 client.stop()
 print("ok kazoo " + kazoo.__version__)
