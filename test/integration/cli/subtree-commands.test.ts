@@ -150,7 +150,7 @@ test('errors name a wildcard, a forbidden character, and the znode that lacks a 
   await createChildren('/why/a', 1);
   await grove('acl set /why/a world:anyone:crwa');
   for (const [line, code, text] of [
-    ['rm -rf /why/*', 0, 'wildcards are not expanded'],
+    ['rm -rf /why/*', 1, 'wildcards are not expanded'],
     ['rm /why/?', 1, 'wildcards are not expanded'],
     ['mv /why/[ab] /why2', 1, 'wildcards are not expanded'],
     ['put /why/😀 1', 1, 'contains U+1F600'],
@@ -244,7 +244,7 @@ test('tree sorts, escapes, limits the depth and prints JSON', async () => {
 });
 
 test.each([1, 50])(
-  'mv refuses a subtree of %i znodes and a hidden one, and changes nothing',
+  'commands refuse a subtree of %i znodes and a hidden one, and change nothing',
   async (count) => {
     const admin = superuser.args.join(' ');
     await createChildren('/hiding/a', count);
@@ -252,11 +252,22 @@ test.each([1, 50])(
     await grove(`${admin} access init --open`);
     try {
       expect(await grove(`${admin} access deny /hiding/a/secret world:anyone read`)).toMatchObject({ code: 0 });
-      expect((await grove('mv /hiding /hidden')).err).toMatch(/NOAUTH.*hides or protects.*grove access show/);
-      expect(await client.exists('/hidden')).toBeNull();
+      await client.create('/hiding-not', '');
+      const before = await contents('/hiding');
+      const skipping = ['cp -r /hiding /hidden', 'acl set -r /hiding world:anyone:cdrw'];
+      for (const line of [...skipping, 'mv /hiding /hidden', 'rm -rf /hiding-not /hiding']) {
+        const { code, err } = await grove(line);
+        expect({ line, code, err }).toMatchObject({ line, ...failure(1, 'can hide part of /hiding from you') });
+        expect([err.includes('secret'), err.includes('--skip-hidden')]).toEqual([false, skipping.includes(line)]);
+      }
+      expect([await client.exists('/hidden'), await contents('/hiding')]).toEqual([null, before]);
+      for (const line of [...skipping.map((each) => `${each} --skip-hidden`), 'rm -r /hiding-not'])
+        expect(await grove(line)).toMatchObject({ code: 0, err: '' });
+      expect((await client.getChildren('/hidden/a')).children).toHaveLength(count);
+      expect((await client.exists('/hiding/a'))?.aversion).toBe(1);
     } finally {
       await grove(`${admin} access remove --force`);
-      await client.delete('/hiding', { subtree: true });
+      await grove('rm -rf /hiding /hidden');
     }
   },
   30_000,

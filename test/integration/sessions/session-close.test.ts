@@ -20,7 +20,7 @@ afterAll(() => cluster.close());
 
 test.each<[string, (target: { id: string; path: string; znode: string }) => string[]]>([
   ['session close', ({ id }) => ['session', 'close', id]],
-  ['rm', ({ znode }) => ['rm', znode]],
+  ['rm -f', ({ znode }) => ['rm', '-f', znode]],
 ])('P12 `grove %s` admits the next holder only after the validity has ended', async (name, argsOf) => {
   await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs });
   await using waiter = await connectRecipes({ endpoints: cluster.endpoints() });
@@ -50,7 +50,7 @@ test('P12 `grove rm -r` deletes nothing until the sessions of the holder and the
   const ids = [one.sessionId, other.sessionId];
   expect(await grove(cluster.endpoints(), 'rm', '-r', '/first', '/tree')).toMatchObject({
     code: 1,
-    err: expect.stringMatching(/live lock node.*--force/) as unknown,
+    err: expect.stringMatching(/live lock node.*--break-locks/) as unknown,
   });
   expect(await admin.exists('/first')).not.toBeNull();
   expect(await operate('rm', '-r', '/first', '/tree')).toMatchObject({ code: 0, err: expect.stringContaining('2 sessions') as unknown });
@@ -72,10 +72,10 @@ test('TerminateSession responds after the session has ended', async () => {
   expect([response.status, await admin.exists('/owned')]).toEqual([200, null]);
 });
 
-test('--force releases a lock at once', async () => {
+test('--break-locks and --force release a lock at once', async () => {
   await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs: 40_000 });
   const [first, second] = [await holder.lock('/locks/a'), await holder.lock('/locks/b')];
-  expect(await grove(cluster.endpoints(), 'rm', '--force', first.znode)).toMatchObject({ code: 0, err: '' });
+  expect(await grove(cluster.endpoints(), 'rm', '--break-locks', first.znode)).toMatchObject({ code: 0, err: '' });
   await until('the holder notices', 5_000, () => !first.isHeld);
   expect(second.isHeld).toBe(true);
 

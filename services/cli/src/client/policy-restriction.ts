@@ -34,6 +34,21 @@ export async function mayHideZnodes(context: Context, client: GroveClient, path:
   return (await withWholeTree(context, client, isRestrictedByPolicy)) && (await isDeniedUnder(client, path)) !== false;
 }
 
+/**
+ * Throws if the policy can hide part of a subtree from the caller. The error names no hidden path, because the cluster reveals none.
+ * `skipHidden` is the value of --skip-hidden, or null for a command that cannot skip znodes.
+ */
+export async function requireVisibleSubtree(
+  context: Context,
+  client: GroveClient,
+  path: string,
+  skipHidden: boolean | undefined | null,
+): Promise<void> {
+  if (skipHidden === true || !(await mayHideZnodes(context, client, path))) return;
+  const remedy = `authenticate as an identity that can read all of it${skipHidden === null ? '' : ', or pass --skip-hidden'}`;
+  throw new CliError(`NOAUTH: the access policy can hide part of ${path} from you, so nothing was changed; ${remedy}`);
+}
+
 export interface Relocation {
   readonly source: string;
   readonly destination: string;

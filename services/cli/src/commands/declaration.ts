@@ -42,6 +42,8 @@ export function parsePositiveInteger(text: string): number {
   return number;
 }
 
+export const skipHiddenOption = ['--skip-hidden', 'proceed without the znodes that the access policy hides from you'] as const;
+
 export const ignoreDenialsOption = [
   '--ignore-denials',
   'proceed even if a denial of the access policy does not apply at the destination',

@@ -100,7 +100,7 @@ const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string 
   [ErrorCode.OUTCOMEUNKNOWN, /^/, 'the change may have been applied, or may be applied later, so a read that shows no change is not final'],
 ];
 
-export const WILDCARD_HINT = 'wildcards are not expanded; list znodes with `grove ls` and pass each path';
+const WILDCARD_HINT = 'wildcards are not expanded; list znodes with `grove ls` and pass each path';
 
 /** Returns true if a path looks like a shell pattern. */
 export function hasWildcard(path: string): boolean {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { addRecursiveOption, parseInteger, lazily } from '../declaration';
+import { addRecursiveOption, parseInteger, lazily, skipHiddenOption } from '../declaration';
 import type { ToAction } from '../declaration';
 import { atOption } from '../history/history-commands';
 
@@ -33,6 +33,7 @@ export function addAclCommands(program: Command, toAction: ToAction): void {
   addRecursiveOption(acl.command('set <path> <list>').description("replace a znode's ACL"), 'also replace the ACLs of all descendants')
     .option('-v, --version <number>', 'fail unless the current ACL version (aversion) equals this number', parseInteger)
     .option('-s, --stat', "print the znode's metadata afterwards")
+    .option(...skipHiddenOption)
     .addHelpText('after', aclHelp)
     .action(toAction(setAcl));
   program.command('whoami').description('print the identities that this client is authenticated as').action(toAction(whoAmI));

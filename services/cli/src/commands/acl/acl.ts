@@ -3,7 +3,7 @@ import type { Acl, GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
-import { incompleteExportWarning, isDeniedUnder } from '../../client/policy-restriction';
+import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withReader } from '../../client/znode-reader';
 import type { AtOption } from '../../client/znode-reader';
 import { hasCode } from '../../errors/cli-error';
@@ -29,7 +29,7 @@ export async function setAcl(
   context: Context,
   path: string,
   text: string,
-  options: { readonly version?: number; readonly recursive?: boolean; readonly stat?: boolean },
+  options: { readonly version?: number; readonly recursive?: boolean; readonly stat?: boolean; readonly skipHidden?: boolean },
 ): Promise<void> {
   checkPath(path);
   const acl = parseAcl(text);
@@ -38,8 +38,8 @@ export async function setAcl(
     if (options.recursive === true) {
       if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
         throw new GroveError(ErrorCode.BADVERSION, path);
+      await requireVisibleSubtree(context, client, path, options.skipHidden);
       const changed = await setAclRecursively(client, path, acl);
-      if ((await isDeniedUnder(client, path)) === true) terminal.note(incompleteExportWarning(path, 'result'));
       if (context.output === 'json') terminal.out(json({ path, changed }));
       return warnIfLockedOut(context, client, path, acl);
     }

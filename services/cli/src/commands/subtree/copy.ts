@@ -8,7 +8,7 @@ import { explainFailedCall } from '../../client/connection-error';
 import { isReservedIn } from '../../client/chroot';
 import { Interrupted, checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
-import { checkDenials, incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
+import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
@@ -26,6 +26,7 @@ export interface CopyOptions {
   readonly parents?: boolean;
   readonly acl?: string;
   readonly ignoreDenials?: boolean;
+  readonly skipHidden?: boolean;
 }
 
 interface CopyRequest extends CopyOptions {
@@ -72,10 +73,7 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
   try {
     const outcome = await withCluster(context, async (cluster, client) => {
       const quotas = await client.listQuotas(source).catch(() => []);
-      // A move needs no warning, because it cannot delete a source with hidden znodes.
-      const isRestricted = request.recursive === true && !request.isMove && (await mayHideZnodes(context, client, source));
       const result = await transferSubtree(context, cluster, client, request, acl, state);
-      if (isRestricted) terminal.note(incompleteExportWarning(source, 'copy'));
       for (const { path } of quotas.filter((each) => relativePath(source, each.path) !== null)) {
         terminal.note(`grove: the quota of ${path} does not apply to the destination; set one with \`grove quota set\``);
       }
@@ -110,13 +108,14 @@ function stateLeft({ source, destination, isMove }: CopyRequest, stage: Exclude<
 
 /** `state.transfer` is set while a failure can leave the work incomplete. */
 async function transferSubtree(
-  { terminal }: Context,
+  context: Context,
   cluster: Cluster,
   client: GroveClient,
   request: CopyRequest,
   acl: readonly Acl[] | null,
   state: { transfer: Transfer | null },
 ): Promise<Outcome> {
+  const { terminal } = context;
   const { source, destination, isMove } = request;
   const note = (line: string): void => terminal.note(`grove: ${line}`);
   const [from, to, ancestors] = await Promise.all([
@@ -134,6 +133,8 @@ async function transferSubtree(
   if (ancestors.length > 0 && request.parents !== true) {
     throw new CliError(`NONODE: ${parentOf(destination)} does not exist; use --parents to create it`);
   }
+  // The cluster refuses to delete the ancestors of a hidden path, so a move cannot skip it.
+  if (request.recursive === true) await requireVisibleSubtree(context, client, source, isMove ? null : request.skipHidden);
   await checkDenials(client, request);
   // The source is listed before the first write, so that a znode that cannot be copied leaves no partial copy.
   const options = { source, destination, isMove, withAcls: acl === null };

@@ -8,7 +8,7 @@ import { CliError, hasCode } from '../../errors/cli-error';
 
 /** Maximum number of waits. Other clients can join a lock's queue during each. */
 const ROUNDS = 3;
-const OR_FORCE = 'or pass --force, which can leave the lock with two holders';
+const OR_BREAK = 'or pass --break-locks, which can leave the lock with two holders';
 
 interface Scope {
   readonly recursive?: boolean;
@@ -28,13 +28,13 @@ export async function releaseLocks(context: Context, client: GroveClient, paths:
     const [first] = owners;
     if (first === undefined) return released;
     const [znode, owner] = first;
-    if (round === ROUNDS) throw new CliError(`other clients keep requesting the lock ${posix.dirname(znode)}; stop them, ${OR_FORCE}`);
+    if (round === ROUNDS) throw new CliError(`other clients keep requesting the lock ${posix.dirname(znode)}; stop them, ${OR_BREAK}`);
     try {
       await closeSessions(context, await leaderEndpoint(context), [...new Set(owners.values())], false);
     } catch (error) {
       if (!hasCode(error, ErrorCode.NOAUTH)) throw error;
       throw new CliError(
-        `${znode} is a live lock node of session ${owner}, which only a superuser may close, so nothing was deleted; stop its client, authenticate as a superuser, ${OR_FORCE}`,
+        `${znode} is a live lock node of session ${owner}, which only a superuser may close, so nothing was deleted; stop its client, authenticate as a superuser, ${OR_BREAK}`,
       );
     }
     for (const each of owners.keys()) released.add(each);
@@ -44,7 +44,7 @@ export async function releaseLocks(context: Context, client: GroveClient, paths:
 async function findOwners(client: GroveClient, root: string, { recursive, version }: Scope, owners: Map<string, number>): Promise<void> {
   const isLockNode = (path: string): boolean => isLockName(posix.basename(path));
   const unreadable = (path: string): CliError =>
-    new CliError(`${path} may be a live lock node, but you may not read it, so nothing was deleted; get the READ permission, ${OR_FORCE}`);
+    new CliError(`${path} may be a live lock node, but you may not read it, so nothing was deleted; get the READ permission, ${OR_BREAK}`);
   if (recursive !== true && !isLockNode(root)) return;
   try {
     for await (const { nodes } of client.getSubtreePages(root, { withData: false })) {

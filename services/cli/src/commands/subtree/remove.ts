@@ -4,8 +4,9 @@ import { fullPath, isReservedIn } from '../../client/chroot';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { deleteSubtree } from '../../client/delete-subtree';
+import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { UndoHint } from '../../client/undo-hint';
-import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError } from '../../errors/cli-error';
+import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';
@@ -19,6 +20,7 @@ const PATH_ERRORS = [ErrorCode.NONODE, ErrorCode.NOTEMPTY, ErrorCode.NOAUTH, Err
 export interface RemoveOptions {
   readonly recursive?: boolean;
   readonly force?: boolean;
+  readonly breakLocks?: boolean;
   readonly version?: number;
 }
 
@@ -52,7 +54,8 @@ export async function remove(context: Context, paths: readonly string[], options
   const results: (Deletion & { readonly path: string })[] = [];
   await withDeletions(context, async (client, deleteTree) => {
     const { version } = options;
-    const released = options.force === true ? new Set<string>() : await releaseLocks(context, client, paths, options);
+    if (isRecursive) for (const path of paths) await requireVisibleSubtree(context, client, path, null);
+    const released = options.breakLocks === true ? new Set<string>() : await releaseLocks(context, client, paths, options);
     for (const path of paths) {
       try {
         if (released.has(path)) results.push({ path, deleted: 1 });
@@ -61,11 +64,11 @@ export async function remove(context: Context, paths: readonly string[], options
       } catch (error) {
         if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
         // A container is deleted after its last lock node.
-        const mayBeGone = options.force === true || [...released].some((znode) => znode.startsWith(`${path}/`));
-        if (mayBeGone && hasCode(error, ErrorCode.NONODE)) {
-          results.push({ path, deleted: 0 });
-          if (hasWildcard(path)) terminal.note(`grove: ${path} does not exist, and ${WILDCARD_HINT}`);
-        } else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
+        const isReleased = [...released].some((znode) => znode.startsWith(`${path}/`));
+        // A pattern is not expanded, so the znodes that it was meant to match still exist.
+        const mayBeGone = isReleased || (options.force === true && !/[*?]/.test(path));
+        if (mayBeGone && hasCode(error, ErrorCode.NONODE)) results.push({ path, deleted: 0 });
+        else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
       }
     }
   });

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { UNDO_HINT_ZNODES_MIN } from '../../output/help-constants';
-import { addRecursiveOption, ignoreDenialsOption, parseInteger, lazily } from '../declaration';
+import { addRecursiveOption, ignoreDenialsOption, parseInteger, lazily, skipHiddenOption } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const copy = lazily(async () => (await import('./copy.js')).copy);
@@ -11,11 +11,12 @@ const remove = lazily(async () => (await import('./remove.js')).remove);
 
 const removeHelp = `
 With -r, a subtree of up to 10,000 znodes is deleted atomically. A larger subtree is deleted in several writes; if
-the command is interrupted, run it again. The root and the subtrees under /zookeeper are refused.
+the command is interrupted, run it again. The root, the subtrees under /zookeeper, and a subtree of which the access
+policy can hide a part from you are refused.
 
 If a znode is a live lock node, its owner's session is first closed, as by grove session close. That takes about
-one session timeout, and needs the same permission. With --force, the session stays open, and the lock passes to
-the next waiter while its holder may still be running.
+one session timeout, and needs the same permission. With --break-locks, the session stays open, and the lock passes
+to the next waiter while its holder may still be running.
 
 After deleting ${UNDO_HINT_ZNODES_MIN} or more znodes of a subtree, the command prints the grove restore command that undoes this, if
 the cluster records history.
@@ -36,7 +37,7 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
 const copyHelp = `${sharedHelp}
   - Ephemeral znodes are skipped, with a note.
-  - Znodes that the access policy hides from you cannot be detected, and are omitted without a note.
+  - If the access policy can hide a part of the source from you, the command fails before its first write.
   - A copy that fits in one transaction appears atomically. A larger copy is written in batches; if it is
     interrupted, run it again with --force. Neither is a snapshot of a source that is changing.
 
@@ -58,7 +59,8 @@ Examples:
 
 export function addSubtreeCommands(program: Command, toAction: ToAction): void {
   addRecursiveOption(program.command('rm <path...>').description('delete znodes or subtrees'), 'also delete all descendants')
-    .option('-f, --force', 'ignore paths that do not exist, and delete live lock nodes at once')
+    .option('-f, --force', 'ignore paths that do not exist, unless they contain * or ?')
+    .option('--break-locks', 'delete live lock nodes at once, although their holders may still be running')
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .addHelpText('after', removeHelp)
     .action(toAction(remove));
@@ -71,6 +73,7 @@ export function addSubtreeCommands(program: Command, toAction: ToAction): void {
       .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source')
       .option(...ignoreDenialsOption);
   addRecursiveOption(transfer('cp', 'copy a znode or a subtree'), 'also copy all descendants')
+    .option(...skipHiddenOption)
     .addHelpText('after', copyHelp)
     .action(toAction(copy));
   transfer('mv', 'move or rename a znode and its descendants').addHelpText('after', moveHelp).action(toAction(move));
