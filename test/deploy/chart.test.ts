@@ -305,7 +305,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     ['zookeeper.enabled=true,migration.enabled=true,tls.mode=secrets', /migration.statefulSet/],
     ['tls.requireClientCertificates=true', /tls.mode/],
     ['settings.client-tls-require=true', /tls.mode/],
-    ['tls.lifetimeDays=0', /lifetimeDays/],
+    ['tls.lifetimeMinutes=1', /lifetimeMinutes/],
     ['tls.mode=secrets,tls.requireClientCertificates=true', /tls.cliSecret/],
     ['tls.issuerRef.name=company', /tls.mode=cert-manager/],
     ['serviceAccount.create=false', /serviceAccount.name/],

@@ -105,8 +105,8 @@ tls:
   # secrets:      use the existing Secrets named below, each with tls.crt, tls.key and ca.crt.
   # disabled:     no encryption, and a new cluster is open to anyone who can reach it.
   mode: auto
-  # The lifetime of the certificates in the mode auto. They are renewed after half of it.
-  lifetimeDays: 90
+  # The lifetime of the certificates in the mode auto, by default 90 days. They are renewed after half of it.
+  lifetimeMinutes: 129600
   # Default: NAME-client-tls. The certificate must be valid for NAME, the client Service.
   clientSecret: ""
   # Default: NAME-peer-tls. The certificate must be valid for NAME-0.NAME-peers, NAME-1.NAME-peers and so on.

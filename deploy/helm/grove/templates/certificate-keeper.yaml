@@ -10,7 +10,7 @@
 {{- $secrets = append $secrets . -}}
 {{- /* The kubelet fills in the namespace, which the Kustomize manifests do not know. The addresses are for `kubectl port-forward`. */ -}}
 {{- $names := concat (include "grove.dnsNames" (list $ $side "$(NAMESPACE)") | fromYamlArray) (ternary (list "127.0.0.1" "::1") list (eq $side "client")) -}}
-{{- $plans = append $plans (dict "side" $side "secret" . "authoritySecret" $authorities "names" $names "days" ($.Values.tls.lifetimeDays | default 90) | toJson) -}}
+{{- $plans = append $plans (dict "side" $side "secret" . "authoritySecret" $authorities "names" $names "days" (divf ($.Values.tls.lifetimeMinutes | default 129600) 1440) | toJson) -}}
 {{- end -}}
 {{- end -}}
 # Fills the Secrets below, and renews their certificates. The replicas cannot read the CAs' keys.
