@@ -16,6 +16,8 @@ export type Stage = 'reading' | 'committing' | 'numbering' | 'copying' | 'deleti
 export interface TransferOptions {
   /** The root of the subtree to delete afterwards, for a move. */
   readonly moved: string | null;
+  /** Operations that precede the steps if all fit in one multi. If `committedZxid` stays null, they are left to the caller. */
+  readonly atomicPrefix?: readonly Part[];
   /** Called at each new stage and after each write. It may throw to stop the transfer. */
   readonly onProgress?: (transfer: Transfer) => void;
 }
@@ -42,6 +44,8 @@ export class Transfer {
   stage: Stage = 'reading';
   written = 0;
   deleted = 0;
+  /** The zxid of the one multi that wrote all steps. */
+  committedZxid: number | null = null;
   /** The znodes that a move deletes, by the path of their copies. */
   readonly originals = new Map<string, Original>();
   private readonly lowCounters: string[] = [];
@@ -102,7 +106,7 @@ export class Transfer {
     if (combined === null) return null;
     // The deletes come first, so that a move within a quota needs no spare capacity.
     const origins = this.options.moved === null ? [] : steps.flatMap(({ znode }) => znode.origin ?? []).reverse();
-    const parts = [...origins.map(({ path, stat }) => deletePart(path, stat)), ...combined.parts];
+    const parts = [...(this.options.atomicPrefix ?? []), ...origins.map(({ path, stat }) => deletePart(path, stat)), ...combined.parts];
     return cluster.accepts(parts.length, bytesOf(parts)) ? { ...combined, parts } : null;
   }
 
@@ -113,6 +117,7 @@ export class Transfer {
     this.enter('committing');
     const outcome = await this.cluster.write({ type: 'multi', parts: combined.parts });
     if (typeof outcome === 'number') {
+      this.committedZxid = outcome;
       this.written = steps.length;
       this.stage = 'numbering';
       this.record(await combined.settle(outcome));
@@ -122,7 +127,7 @@ export class Transfer {
     // A multi cannot give a parent a temporary ACL.
     const { code, part } = outcome;
     const parent = code === ErrorCode.NOAUTH && part.type === 'create' ? steps.find(({ path }) => path === parentOf(part.path)) : undefined;
-    if (parent?.action === 'create' && !grants(parent.znode.acl ?? [], [], Right.create)) return false;
+    if (parent?.action === 'create' && parent.znode.acl !== undefined && !grants(parent.znode.acl, [], Right.create)) return false;
     throw errorOf(outcome);
   }
 

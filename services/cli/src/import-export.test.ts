@@ -29,10 +29,7 @@ describe('znode names that are too long for the file system', () => {
       await client.create(`/app/${name}`, `data of ${name}`);
     }
     for (let depth = 1; depth <= 45; depth++) await client.create(`/app${`/${'d'.repeat(200)}`.repeat(depth)}`, depth % 2 ? 'x' : '');
-    expect(await grove.run(['export', '/app', grove.directory])).toMatchObject({
-      code: 0,
-      err: expect.stringContaining('too long') as string,
-    });
+    expect(await grove.run(['export', '/app', grove.directory])).toMatchObject({ code: 0, err: '' });
     expect(readdirSync(grove.directory)).toContain('m'.repeat(255));
     expect(await grove.run(['import', grove.directory, '/copy'])).toMatchObject({ code: 0, err: '' });
     expect(contentsOf('/copy')).toEqual(contentsOf('/app'));
@@ -71,15 +68,17 @@ describe('importing a checkout', () => {
     }
   }
   const importing = (...options: string[]): ReturnType<CliFixture['run']> => grove.run(['import', grove.directory, '/app', ...options]);
+  const digestOf = async (...options: string[]): Promise<string> =>
+    (JSON.parse((await importing(...options, '--dry-run', '--json')).out) as { digest: string }).digest;
+  const failure = (text: string): object => ({ code: 1, err: expect.stringContaining(text) as string });
 
   test('skips version control data, even behind a link, unless it is asked for', async () => {
     write({ '.git/config': 'token', 'module/.git': 'gitdir: x', '.gitignore': 'x', 'CVS/notes': 'x' });
     symlinkSync('.git/config', join(grove.directory, 'link'));
-    expect((await importing()).err.match(/^skipped .*version control/gm)).toHaveLength(3);
+    expect((await importing()).out.match(/^skipped .*version control/gm)).toHaveLength(3);
     expect(Object.keys(contentsOf('/app')).sort()).toEqual(['/.gitignore', '/CVS', '/CVS/notes', '/module']);
     await importing('--force', '--include-vcs');
     expect(contentsOf('/app')['/.git/config']).toBe('token');
-    expect((await importing('--force')).err).toContain('/app/.git exists from an earlier import');
   });
 
   test('--delete makes the changes that --dry-run lists, and keeps ephemeral znodes and those of unreadable files', async () => {
@@ -89,21 +88,122 @@ describe('importing a checkout', () => {
     write({ same: '1', changed: 'new', 'directory/new': 'x' });
     symlinkSync('nowhere', join(grove.directory, 'dangling'));
     const unchanged = contentsOf('/app');
-    expect((await importing('--delete', '--dry-run')).out.split('\n')).toEqual([
-      ...['update /app/changed', 'update /app/directory', 'create /app/directory/new', 'delete /app/gone', 'delete /app/gone/child'],
-      ...['dry run: 1 to create, 2 to update, 2 to delete', ''],
+    const options = ['--delete', '--allow-partial'];
+    const digest = await digestOf(...options);
+    expect((await importing(...options, '--dry-run')).out.split('\n')).toEqual([
+      ...['update /app/changed', '    -old', '    +new', 'update /app/directory', '    -was a file', 'create /app/directory/new', '    +x'],
+      ...['delete /app/gone', 'delete /app/gone/child', '    -x', 'dry run: 1 to create, 2 to update, 2 to delete'],
+      ...[`to apply exactly this plan, replace --dry-run with --expect ${digest}`, ''],
     ]);
     expect(contentsOf('/app')).toEqual(unchanged);
-    expect((await importing('--delete')).out).toContain('and deleted 2 znodes');
+    expect((await importing(...options, '--expect', digest)).out).toContain('and deleted 2 znodes');
     expect(contentsOf('/app')).toEqual({
       ...{ '/same': '1', '/changed': 'new', '/directory': '', '/directory/new': 'x' },
       ...{ '/live': '', '/live/instance': 'alive', '/dangling': 'x' },
     });
-    expect((await importing('--delete', '--dry-run')).out).toBe('dry run: 0 to create, 0 to update, 0 to delete\n');
+    expect((await importing(...options, '--dry-run')).out).toMatch(/^dry run: 0 to create, 0 to update, 0 to delete\n/);
   });
 
-  test('--delete refuses an empty directory', async () => {
-    await client.create('/app/a', 'x');
-    expect([(await importing('--delete')).code, contentsOf('/app')]).toEqual([2, { '/a': 'x' }]);
+  test.each<[string, string[], string[], string]>([
+    ['an empty directory', ['/a'], [], '/app'],
+    ['an unmounted volume', ['/a'], ['lost+found/'], '/app'],
+    ['a mount point with a placeholder', ['/a', '/b'], ['.keep'], '/app'],
+    ['an unmounted subdirectory', ['/db/url'], ['a', 'b', 'db/'], '/app/db'],
+    ["another team's subtree", ['/team/config'], ['a', 'b', 'c'], '/app/team'],
+    ['an empty directory, if the target has only data', [''], [], '/app'],
+  ])('--delete refuses %s, unless that is accepted', async (_, znodes, names, directory) => {
+    for (const path of znodes) await (path === '' ? client.setData('/app', 'x') : client.create(`/app${path}`, 'x', { parents: true }));
+    for (const name of names) {
+      if (name.endsWith('/')) mkdirSync(join(grove.directory, name));
+      else write({ [name]: 'new' });
+    }
+    const before = contentsOf('');
+    expect(await importing('--delete')).toMatchObject(failure(`under ${directory}, where the source has`));
+    expect(contentsOf('')).toEqual(before);
+    expect((await importing('--delete', '--allow-bulk-delete')).code).toBe(0);
+    expect(Object.values(contentsOf(''))).not.toContain('x');
+  });
+
+  test("--delete follows a rename, but not in the cluster's root", async () => {
+    await client.create('/app/old', 'x');
+    write({ new: 'x' });
+    expect((await importing('--delete')).code).toBe(0);
+    expect(contentsOf('/app')).toEqual({ '/new': 'x' });
+    write({ 'app/new': 'x' });
+    await client.create('/flag', 'on');
+    expect(await grove.run(['import', grove.directory, '/', '--delete'])).toMatchObject(failure('which all clients share: /flag.'));
+  });
+
+  test('a mounted ConfigMap is imported as its keys', async () => {
+    write({ 'map/..2026_01_01/key': 'old', 'map/..2026_01_02/key': 'new', 'map/..2026_01_02/nested/key': 'x', '..data': 'a plain file' });
+    symlinkSync('..2026_01_02', join(grove.directory, 'map/..data'));
+    for (const name of ['key', 'nested', 'removed']) symlinkSync(`..data/${name}`, join(grove.directory, 'map', name));
+    expect((await importing()).code).toBe(0);
+    expect(contentsOf('/app')).toEqual({
+      '/..data': 'a plain file',
+      '/map': '',
+      '/map/key': 'new',
+      '/map/nested': '',
+      '/map/nested/key': 'x',
+    });
+  });
+
+  test('a directory named zookeeper is not skipped silently at the root', async () => {
+    write({ 'zookeeper/zoo.cfg': 'x' });
+    expect(await grove.run(['import', grove.directory, '/'])).toMatchObject(failure('/zookeeper is reserved'));
+  });
+
+  test('an interrupted first import can be repeated as it is, but overwrites nothing', async () => {
+    write({ a: '1', b: '2' });
+    await client.create('/app/a', 'other');
+    expect(await importing()).toMatchObject(failure('/app is not empty'));
+    await client.setData('/app/a', '1');
+    expect((await importing()).code).toBe(0);
+    expect(contentsOf('/app')).toEqual({ '/a': '1', '/b': '2' });
+  });
+
+  test('the dry run has the values and a unified diff in JSON, unless --no-diff is given', async () => {
+    await client.create('/app/a', '1\n2\n');
+    write({ a: '1\n3\n' });
+    const changes = async (...options: string[]): Promise<unknown> =>
+      (JSON.parse((await importing('--dry-run', '--json', ...options)).out) as { changes: unknown }).changes;
+    const [before, after] = ['1\n2\n', '1\n3\n'].map((data) => ({ data, encoding: 'utf8' }));
+    expect(await changes()).toEqual([{ action: 'update', path: '/app/a', before, after, diff: ['@@ -1,2 +1,2 @@', ' 1', '-2', '+3'] }]);
+    expect(await changes('--no-diff')).toEqual([{ action: 'update', path: '/app/a' }]);
+  });
+
+  describe('--expect', () => {
+    let digest: string;
+    beforeEach(async () => {
+      for (const name of ['same', 'changed', 'gone']) await client.create(`/app/${name}`, 'old');
+      write({ same: 'old', changed: 'new', added: 'new' });
+      digest = await digestOf('--delete');
+    });
+
+    test.each<[string, () => unknown, string]>([
+      ['a file has changed', () => write({ changed: 'newer' }), 'the files'],
+      ['a file has been removed', () => rmSync(join(grove.directory, 'same')), 'the files'],
+      ['a znode to update has changed', () => client.setData('/app/changed', 'hotfix'), 'znodes have changed'],
+      ['a znode that was equal has changed', () => client.setData('/app/same', 'hotfix'), 'znodes have changed'],
+      ['a znode to delete has changed', () => client.setData('/app/gone', 'hotfix'), 'znodes have changed'],
+      ['a znode to create exists', () => client.create('/app/added', 'hotfix'), 'znodes have changed'],
+      ['there is another znode to delete', () => client.create('/app/other', 'hotfix'), 'znodes have changed'],
+    ])('changes nothing if %s', async (_, change, cause) => {
+      await change();
+      const before = contentsOf('/app');
+      expect(await importing('--delete', '--expect', digest)).toMatchObject(failure(cause));
+      expect(contentsOf('/app')).toEqual(before);
+    });
+
+    test('ignores unaffected znodes, and can be repeated', async () => {
+      await client.create('/app/instance', '', { ephemeral: true });
+      for (let run = 0; run < 2; run++) expect((await importing('--delete', '--expect', digest)).code).toBe(0);
+      expect(contentsOf('/app')).toEqual({ '/same': 'old', '/changed': 'new', '/added': 'new', '/instance': '' });
+    });
+
+    test('rejects an empty digest, and other options than those of the dry run', async () => {
+      expect((await importing('--delete', '--expect', '')).code).toBe(2);
+      expect(await importing('--expect', digest)).toMatchObject(failure('--delete differ'));
+    });
   });
 });

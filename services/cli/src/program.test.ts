@@ -228,15 +228,16 @@ describe('import and export', () => {
     expect(contents(target)).toEqual(contents(source));
   });
 
-  test('follows symbolic links, and skips dangling and cyclic ones with a note', async () => {
+  test('follows symbolic links, and skips dangling and cyclic ones only with --allow-partial', async () => {
     const source = makeSource();
     symlinkSync('deep/er', join(source, 'folder link'));
     symlinkSync('deep/Größe', join(source, 'file link'));
     symlinkSync('nowhere', join(source, 'dangling'));
     symlinkSync('..', join(source, 'deep', 'circle'));
-    const ran = await grove(['import', source, '/s']);
-    expect(ran.code).toBe(0);
-    expect(ran.err.trimEnd().split('\n')).toEqual([expect.stringContaining('dangling'), expect.stringContaining('circle')]);
+    expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringMatching(/dangling.*circle/) as string });
+    expect(server.znodes.has('/s')).toBe(false);
+    const ran = await grove(['import', source, '/s', '--allow-partial']);
+    expect(ran).toMatchObject({ code: 0, out: expect.stringMatching(/^skipped .*dangling.*\nskipped .*circle/) as string });
     expect(Buffer.from(server.znodes.get('/s/file link')?.data ?? [])).toEqual(Buffer.from([0, 255, 10, 13]));
     expect(server.znodes.has('/s/folder link/f39')).toBe(true);
   });

@@ -205,7 +205,7 @@ test.each(['status', 'check', 'member list', 'leader', 'history status'])('grove
   expect(await under('/missing', line)).toMatchObject({ code: (await under('', line)).code, out: expect.stringMatching(/./) as string });
 });
 
-test('an export under a chroot warns if the access policy can hide znodes', async () => {
+test('an export under a chroot fails if the access policy can hide znodes', async () => {
   expect(await under('', 'access init --open')).toMatchObject({ code: 0 });
   const open = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', join(cluster.directory, 'unrestricted'));
   expect(open).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
@@ -213,7 +213,11 @@ test('an export under a chroot warns if the access policy can hide znodes', asyn
   expect(await under('', `access deny ${CHROOT}/a/hidden world:anyone read`)).toMatchObject({ code: 0 });
   expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).toContain('incomplete');
   const directory = join(cluster.directory, 'restricted');
-  const result = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', directory);
-  expect(result).toMatchObject({ code: 0, err: expect.stringContaining('the export may be incomplete') as string });
+  const exporting = ['--chroot', CHROOT, 'export', '/a', directory];
+  expect(await grove(cluster.endpoints(), ...exporting)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('--skip-hidden') as string,
+  });
+  expect(await grove(cluster.endpoints(), ...exporting, '--skip-hidden')).toMatchObject({ code: 0, err: '' });
   expect(readdirSync(directory).sort()).toEqual(['b', 'inside']);
 });

@@ -46,7 +46,10 @@ describe('grove import --from and grove export --to', () => {
       // `grove export` copies later writes back to the original subtree. With `--delete`, it also copies deletions.
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
       await client.delete('/new/place/folder-2', { subtree: true });
-      const back = grove([...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'], cluster.closed);
+      const exportBack = [...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'];
+      const refused = grove(exportBack, cluster.closed);
+      expect([await refused.code, refused.errors()]).toEqual([1, expect.stringContaining('delete 50 znodes under /old/folder-2,')]);
+      const back = grove([...exportBack, '--allow-bulk-delete'], cluster.closed);
       expect([await back.code, back.errors()]).toEqual([0, '']);
       expect(await contents(client, '/old')).toEqual(await contents(client, '/new/place'));
       expect(Buffer.from((await client.getData('/old/folder-1/znode-1')).data).toString()).toBe('since');
@@ -123,11 +126,19 @@ describe('grove import --from and grove export --to', () => {
         return [await command.code, command.out(), command.errors()];
       };
 
-      const warning: unknown = expect.stringMatching(/^warning: the export may be incomplete.* under \/old /);
+      const hidden = [1, '', expect.stringMatching(/can hide part of \/old .*--skip-hidden/)];
       const exportTo = ['export', '--to', `${server}/back`, '/old', '--once'];
-      expect(await run(...exportTo)).toEqual([0, expect.stringContaining('3 znodes, 1 byte, except for any znodes that the'), warning]);
+      expect(await run(...exportTo)).toEqual(hidden);
+      const anonymous = startCopy(
+        ['--endpoints', cluster.endpoint(1), 'import', '--from', `${server}/old`, '/anonymous'],
+        {},
+        cluster.closed,
+      );
+      expect([await anonymous.code, anonymous.out(), anonymous.errors()]).toEqual(hidden);
+      expect([await client.exists('/back'), await client.exists('/anonymous')]).toEqual([null, null]);
+      expect(await run(...exportTo, '--skip-hidden')).toEqual([0, expect.stringContaining('3 znodes, 1 byte'), '']);
       expect(await run(...exportTo, '--auth', root)).toEqual([0, expect.stringMatching(/, 4 znodes, 2 bytes\n$/), '']);
-      expect(await run('export', '/old', join(cluster.directory, 'files'))).toEqual([0, expect.stringContaining('1 file and'), warning]);
+      expect(await run('export', '/old', join(cluster.directory, 'files'))).toEqual(hidden);
 
       const refusal: unknown = expect.stringMatching(/cannot copy \/no-admin\/new\/frozen: .*admin permission/);
       expect(await run('import', '--from', `${server}/old`, '/no-admin/new', '--once')).toEqual([1, '', refusal]);
@@ -139,7 +150,7 @@ describe('grove import --from and grove export --to', () => {
       await client.setData('/new/hidden', 'newer');
       await client.setAcl('/new/hidden', BOBS);
       copy.interrupt();
-      expect([await copy.code, copy.errors()]).toEqual([0, expect.stringContaining('different in the target: /new/frozen/child.')]);
+      expect([await copy.code, copy.errors()]).toEqual([1, expect.stringContaining('different in the target: /new/frozen/child.')]);
       expect(JSON.parse(copy.out().trim().split('\n').at(-1) ?? '')).toMatchObject({ changedInTarget: 1, unreadableInTarget: 1 });
       expect((await client.getAcl('/new/frozen')).acl).toEqual(readOnlyAcl);
       const denied: unknown = expect.stringMatching(/cannot read \/new\/hidden in Grove: .* as a superuser with --auth/);

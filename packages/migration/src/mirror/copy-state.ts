@@ -19,11 +19,13 @@ export class CopyState {
   /** Number of znodes that were created or had their data or ACL updated. */
   written = 0;
   deleted = 0;
-  /** True if an access policy may have hidden znodes of the source. */
-  mayBeIncomplete = false;
 
   /** If `deletes` is true, znodes that were never seen in the source are also deleted from the target. */
   constructor(readonly deletes: boolean) {}
+
+  get hasStarted(): boolean {
+    return this.round > 0;
+  }
 
   get znodes(): number {
     return this.known.size;

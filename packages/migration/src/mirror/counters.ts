@@ -25,6 +25,7 @@ export interface SequenceCountersOptions {
   readonly source: Pick<MirrorSide, 'count' | 'isReserved'>;
   readonly target: Pick<MirrorSide, 'root' | 'count' | 'isReserved' | 'raise' | 'advance'>;
   readonly note: (line: string) => void;
+  readonly onShortfall: (problem: string) => void;
   /** Called after each comparison and each write. */
   readonly advance?: () => void;
 }
@@ -78,7 +79,7 @@ export class SequenceCounters {
   }
 
   private async raiseAll(behind: readonly Lagging[]): Promise<void> {
-    const { target, note } = this.options;
+    const { target, note, onShortfall } = this.options;
     const all = behind.reduce((sum, { lag }) => sum + lag, 0);
     let done = 0;
     let reportedAtMs = performance.now();
@@ -87,7 +88,7 @@ export class SequenceCounters {
         const raised = await target.raise(path, left);
         if (raised === 'missing') return;
         if (raised === 'refused') {
-          note(
+          onShortfall(
             `the sequence counter of ${absolutePath(target.root, path)} in the target remains ${left} lower than in the source, because raising it requires permission to create and delete children`,
           );
           return;

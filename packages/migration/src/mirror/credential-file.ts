@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../operator-error';
+import { OperatorError, messageOf } from '../operator-error';
 
 /** Keeps the temporary credential of an unfinished copy for the next run. `target` is a `MirrorSide.location`. */
 export interface CredentialStore {
@@ -11,7 +11,7 @@ export interface CredentialStore {
 }
 
 /** Stores each credential in a file that only the user can read. */
-export function credentialFiles(directory: string, note: (line: string) => void): CredentialStore {
+export function credentialFiles(directory: string): CredentialStore {
   const fileOf = (target: string): string => join(directory, `copy-${createHash('sha256').update(target).digest('hex').slice(0, 16)}`);
   return {
     load: (target) => {
@@ -26,9 +26,8 @@ export function credentialFiles(directory: string, note: (line: string) => void)
         mkdirSync(directory, { recursive: true, mode: 0o700 });
         writeFileSync(fileOf(target), `${credential}\n`, { mode: 0o600, flush: true });
       } catch (error) {
-        note(
-          `warning: cannot save the copy's temporary credential (${messageOf(error)}), so only a superuser of the target can resume ` +
-            'the copy if it is interrupted. Set XDG_STATE_HOME to a writable directory to avoid this',
+        throw new OperatorError(
+          `cannot save the copy's temporary credential (${messageOf(error)}); set XDG_STATE_HOME to a writable directory`,
         );
       }
     },

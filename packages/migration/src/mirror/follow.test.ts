@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError, Right, anyone, readOnlyAcl } from '@grove/client';
 import type { Acl } from '@grove/client';
 import { Interrupted } from '../operator-error';
+import { credentialFiles } from './credential-file';
 import { follow } from './follow';
 import type { FollowOptions } from './follow';
 import { MemoryTree, memoryCredentials, openAcl } from './memory-side.testkit';
@@ -33,7 +34,8 @@ function options(more: Partial<FollowOptions> = {}): FollowOptions {
     progress: () => undefined,
     onCaughtUp: () => undefined,
     onBehind: () => undefined,
-    onRestricted: () => notes.push('restricted'),
+    skipsHidden: false,
+    onShortfall: (problem) => notes.push(`shortfall: ${problem}`),
     ...more,
   };
 }
@@ -106,7 +108,7 @@ describe('sequence counters', () => {
     expect(target.countOf('/c')).toBe(39);
   });
 
-  test('never lowers a sequence counter, handles wraparound, and prints a note if permission to raise a counter is denied', async () => {
+  test('never lowers a sequence counter, handles wraparound, and reports a shortfall if permission to raise a counter is denied', async () => {
     target = new MemoryTree({ '': 'root', '/a': '1', '/c': '' });
     target.counts.set('/c', 100);
     source.counts.set('/a', 3);
@@ -116,7 +118,7 @@ describe('sequence counters', () => {
     target.raisesAtOnce = 0;
     source.counts.set('/a', 9);
     await follow(options());
-    expect(notes).toEqual([expect.stringContaining('sequence counter of /app/a in the target remains 6 lower')]);
+    expect(notes).toEqual([expect.stringContaining('shortfall: the sequence counter of /app/a in the target remains 6 lower')]);
   });
 });
 
@@ -441,7 +443,7 @@ describe('mirroring', () => {
     source.set('/both', 'ours');
     copy.interrupt();
     const { tally } = await copy.ended;
-    expect(tally).toMatchObject({ znodes: 8, bytes: 10, occupied: [], mayBeIncomplete: false });
+    expect(tally).toMatchObject({ znodes: 8, bytes: 10, occupied: [] });
     expect(tally.diverged('changed')).toEqual(['/a', '/a/b', '/acl', '/c', '/ephemeral']);
     expect(tally.diverged('unreadable')).toEqual(['/secret']);
     expect(target.contents['/c']).toBe('newer');
@@ -480,14 +482,39 @@ describe('mirroring', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test.each(['before', 'during'])('an access policy that was created in the source %s the copy qualifies the result', async (when) => {
-    if (when === 'before') source.policy = { grantsAdmin: true };
+  test('fails before the first write if an access policy may hide znodes of the source, unless they are to be skipped', async () => {
+    source.policy = { grantsAdmin: true };
+    await expect(follow(options())).rejects.toThrow(/can hide part of \/app .* --skip-hidden$/);
+    await expect(follow(options({ skipsHidden: true, deletes: true }))).rejects.toThrow('--skip-hidden without --delete');
+    expect(target.writes).toEqual([]);
+    await follow(options({ skipsHidden: true }));
+    expect(target.contents).toEqual(source.contents);
+  });
+
+  test('fails if such a policy is created during the copy', async () => {
     const copy = following();
     await copy.inStep();
     source.policy = { grantsAdmin: true };
     copy.interrupt();
-    expect((await copy.ended).tally).toMatchObject({ znodes: 4, bytes: 6, mayBeIncomplete: true });
-    expect(notes).toEqual(['restricted']);
+    await expect(copy.ended).rejects.toThrow('--skip-hidden');
+  });
+
+  test('submits its deletions for approval before the first write, and cannot delete what the target hides', async () => {
+    target = new MemoryTree({ '': 'other', '/team': '', '/team/config': 'x' });
+    const checkDeletions = (deleted: readonly string[], leaves: readonly string[]): void => {
+      throw new Error(`${deleted.join()} for ${[...leaves].sort().join()}`);
+    };
+    await expect(follow(options({ deletes: true, checkDeletions }))).rejects.toThrow('/team,/team/config for /a/b,/c');
+    target.policy = { grantsAdmin: true };
+    await expect(follow(options({ deletes: true }))).rejects.toThrow('can hide part of');
+    expect(target.writes).toEqual([]);
+  });
+
+  test('adds no temporary entry if its credential cannot be saved', async () => {
+    target.identities = [];
+    source.setAcl('', readOnlyAcl);
+    await expect(follow(options({ credentials: credentialFiles('/dev/null/state') }))).rejects.toThrow('XDG_STATE_HOME');
+    expect(target.writes).toEqual([]);
   });
 
   test('completes despite concurrent deletes and creates in the target', async () => {

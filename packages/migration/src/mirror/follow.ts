@@ -2,6 +2,7 @@ import type { Acl } from '@grove/client';
 import { Interrupted, OperatorError } from '../operator-error';
 import { SequenceCounters } from './counters';
 import type { CredentialStore } from './credential-file';
+import { listZnodes } from './list-znodes';
 import { Mirror } from './mirror';
 import { SessionLostError, relativeParentOf } from './side';
 import type { OpenSide, MirrorSide } from './side';
@@ -35,8 +36,12 @@ export interface FollowOptions {
   readonly interrupted: Promise<void>;
   readonly note: (line: string) => void;
   readonly progress: (tally: CopyState, isFollowing: boolean) => void;
-  /** Called once, if an access policy may hide znodes of the source. A policy that exists at the start is reported before any write. */
-  readonly onRestricted: () => void;
+  /** If true, proceed even if an access policy may hide znodes. */
+  readonly skipsHidden: boolean;
+  /** Called before the first write with the znodes that `deletes` would remove, and the leaves of the source. It may throw. */
+  readonly checkDeletions?: (deleted: readonly string[], leaves: readonly string[]) => void;
+  /** Reports that the target falls short of the source in a way that does not prevent the rest of the copy. */
+  readonly onShortfall: (problem: string) => void;
   /** Called when the target contains all of the source's changes up to this zxid. */
   readonly onCaughtUp: (zxid: string, tally: CopyState) => void;
   /** Called at the first change in the source after `onCaughtUp`. */
@@ -164,11 +169,13 @@ class FollowSession {
     this.target = await this.open(options.openTarget);
     await this.checkRestriction(source);
     await this.access.attach(this.target, this.advance);
+    if (options.deletes && !tally.hasStarted) await this.checkDeletions(source, this.target);
     const target = new TargetWriter(this.target, this.access);
     const counters = (this.counters = new SequenceCounters({
       source,
       target,
       note: options.note,
+      onShortfall: options.onShortfall,
       advance: () => void this.stallTimer?.refresh(),
     }));
     const onChange = (path: string): void => {
@@ -301,9 +308,24 @@ class FollowSession {
   }
 
   private async checkRestriction(source: MirrorSide): Promise<void> {
-    if (this.tally.mayBeIncomplete || !(await source.isRestricted('reads'))) return;
-    this.tally.mayBeIncomplete = true;
-    this.options.onRestricted();
+    const { skipsHidden, deletes } = this.options;
+    // A hidden znode looks deleted, so `deletes` would remove its only readable copy.
+    if ((!skipsHidden || deletes) && (await source.isRestricted('reads'))) throw hiddenError(source, deletes);
+  }
+
+  private async checkDeletions(source: MirrorSide, target: MirrorSide): Promise<void> {
+    const { skipsHidden, checkDeletions } = this.options;
+    if (!skipsHidden && (await target.isRestricted('reads'))) throw hiddenError(target, false);
+    if (checkDeletions === undefined) return;
+    const existing = await listZnodes('target', target);
+    const wanted = existing.size > 1 ? await listZnodes('source', source) : null;
+    // The comparison reports a source that does not exist.
+    if (wanted === null || wanted.size === 0) return;
+    const deleted = [...existing.keys()].filter((path) => !wanted.has(path) && !source.isReserved(path));
+    checkDeletions(
+      deleted,
+      [...wanted].flatMap(([path, children]) => (children === 0 ? [path] : [])),
+    );
   }
 
   private async copyChanges(): Promise<void> {
@@ -319,8 +341,13 @@ class FollowSession {
       await mirror.compareAll();
       if (tally.written + tally.deleted === before) return;
     }
-    this.options.note(
-      'the source changes faster than it can be compared and does not support recursive watches, so the target may be out of date',
-    );
+    this.options.onShortfall('the source changes faster than it can be compared, so the target may be out of date; stop its clients');
   }
+}
+
+function hiddenError({ root, name, authOption }: MirrorSide, deletes: boolean): OperatorError {
+  return new OperatorError(
+    `NOAUTH: the access policy can hide part of ${root} in ${name} from you; authenticate as a superuser with ${authOption}, ` +
+      `or pass --skip-hidden${deletes ? ' without --delete' : ''}`,
+  );
 }

@@ -127,8 +127,9 @@ export class TemporaryAccess {
   private async entry(target: MirrorSide): Promise<Acl> {
     if (this.usesCaller) return CALLER_ENTRY;
     if (this.credential === null) {
-      this.credential = credentialOf(`grove-copy-${randomBytes(4).toString('hex')}:${randomBytes(20).toString('hex')}`);
-      this.store.save(target.location, this.credential.text);
+      const credential = credentialOf(`grove-copy-${randomBytes(4).toString('hex')}:${randomBytes(20).toString('hex')}`);
+      this.store.save(target.location, credential.text);
+      this.credential = credential;
     }
     const { text, identity } = this.credential;
     await (this.authenticated ??= target.addDigest(text));

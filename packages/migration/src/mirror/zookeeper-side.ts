@@ -3,6 +3,7 @@ import type { Acl, Identity, NodeKind } from '@grove/client';
 import { AddWatchMode, CreateFlag, EventType } from '@grove/zookeeper-wire';
 import type { ZooKeeperAcl, ZooKeeperRequest, ZooKeeperStat } from '@grove/zookeeper-wire';
 import { absolutePath, counterOf, isReserved, relativePath, temporaryChildren } from '@grove/subtree';
+import { POLICY_PATH } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { ZooKeeperAddress, ZooKeeperSecurity } from '../zookeeper-client/access';
 import { authenticate } from '../zookeeper-client/authenticate';
@@ -23,7 +24,7 @@ export interface ZooKeeperOptions {
   readonly identities: readonly Identity[];
   /** Time after which the command fails if no ZooKeeper server is usable. */
   readonly giveUpAfterMs: number;
-  readonly note: (line: string) => void;
+  readonly onShortfall: (problem: string) => void;
 }
 
 /** Returns a function that opens a ZooKeeper session. Each attempt uses the next server in the list. */
@@ -111,8 +112,9 @@ class ZooKeeperSide implements MirrorSide {
     return Promise.resolve(this.options.identities);
   }
 
-  isRestricted(): Promise<boolean> {
-    return Promise.resolve(false);
+  /** The server may be Grove's ZooKeeper port. It cannot say what its policy hides, so any policy that the caller may not read counts. */
+  async isRestricted(scope?: 'reads'): Promise<boolean> {
+    return scope === 'reads' && (await this.send({ type: 'getData', path: POLICY_PATH, watch: false })).error === ErrorCode.NOAUTH;
   }
 
   async addDigest(credential: string): Promise<void> {
@@ -156,7 +158,9 @@ class ZooKeeperSide implements MirrorSide {
       const { error } = await this.send({ type: 'createTtl', ...create, flags: CreateFlag.ttl, ttlMs: znode.ttlMs });
       if (error !== ErrorCode.UNIMPLEMENTED) return this.outcome('create', error, absolute);
       this.servers.noTtl();
-      this.options.note('this ZooKeeper server has TTL znodes disabled (extendedTypesEnabled); creating them as persistent znodes');
+      this.options.onShortfall(
+        'TTL znodes became persistent znodes, because this ZooKeeper server has them disabled (extendedTypesEnabled)',
+      );
     }
     const isContainer = znode.kind === 'container';
     const { error } = await this.send(

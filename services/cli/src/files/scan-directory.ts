@@ -1,4 +1,4 @@
-import { readFile, readdir, realpath, stat } from 'node:fs/promises';
+import { lstat, readFile, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
 import { forbiddenPathCharacter } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
@@ -22,14 +22,15 @@ export interface ScannedEntry {
 export interface Scan {
   /** The files and directories to import. Each directory precedes its contents. */
   readonly entries: readonly ScannedEntry[];
-  /** Skipped entries, each with the reason. */
-  readonly skipped: readonly string[];
-  /** The relative znode paths of the skipped entries, by cause. */
-  readonly unreadablePaths: readonly string[];
-  readonly versionControlPaths: readonly string[];
+  /** The entries that cannot be imported, as `FILE: REASON`, by relative znode path. */
+  readonly unsupported: ReadonlyMap<string, string>;
+  /** The version control data that was skipped, in the same form. */
+  readonly versionControl: readonly string[];
 }
 
 const VERSION_CONTROL = ['.git', '.hg', '.svn', '.bzr', '.jj', '.sl', '.pijul', '_darcs'];
+/** Kubernetes points this link at the current version of a ConfigMap or Secret. Its siblings are only links and other versions. */
+const CURRENT_VERSION_LINK = '..data';
 const DANGLING_LINK_CODES = ['ENOENT', 'ENOTDIR', 'ELOOP'];
 
 /** Returns the reason why a name is not a valid znode name, or null if it is valid. */
@@ -46,12 +47,16 @@ export function nameProblem(name: Buffer): string | null {
  */
 export async function scanDirectory(directory: string, includesVersionControl = false): Promise<Scan> {
   const entries: ScannedEntry[] = [{ source: directory, path: '', isDirectory: true, byteLength: 0 }];
-  const skipped: string[] = [];
-  const unreadablePaths: string[] = [];
-  const versionControlPaths: string[] = [];
+  const unsupported = new Map<string, string>();
+  const versionControl: string[] = [];
   const root = await realpath(directory);
   const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
     const names = await readdir(source, { encoding: 'buffer' });
+    const link = join(source, CURRENT_VERSION_LINK);
+    if (names.some((name) => name.toString() === CURRENT_VERSION_LINK) && (await lstat(link)).isSymbolicLink()) {
+      const current = await realpath(link);
+      if (!above.includes(current)) return visit(current, path, [...above, current]);
+    }
     names.sort((a, b) => a.compare(b));
     for (const name of names) {
       const text = name.toString('utf8');
@@ -68,10 +73,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
         );
       const child = join(source, text);
       const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
-      const skip = (reason: string, paths = unreadablePaths): void => {
-        skipped.push(`${child}: ${reason}`);
-        paths.push(childPath);
-      };
+      const skip = (reason: string): void => void unsupported.set(childPath, `${child}: ${reason}`);
       let found;
       try {
         found = await stat(child);
@@ -82,7 +84,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
       }
       const real = await realpath(child);
       if (!includesVersionControl && (await isVersionControl(text, real, root))) {
-        skip('version control data; use --include-vcs to import it', versionControlPaths);
+        versionControl.push(`${child}: version control data; use --include-vcs to import it`);
       } else if (found.isFile()) {
         entries.push({ source: child, path: childPath, isDirectory: false, byteLength: found.size });
       } else if (found.isDirectory()) {
@@ -101,7 +103,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
   // Sort by depth, because a znode that was exported under a hashed name can be scanned before its parent.
   const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
   if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));
-  return { entries, skipped, unreadablePaths, versionControlPaths };
+  return { entries, unsupported, versionControl };
 }
 
 /** `real` is the entry's path without symbolic links, because a link can lead into such a directory. */

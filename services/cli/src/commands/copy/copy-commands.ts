@@ -9,7 +9,7 @@ import type { MirrorCommandOptions } from './mirror';
 import type { Environment, ToAction } from '../declaration';
 import { addZooKeeperOptions, zooKeeperOptionsOf } from '../zookeeper-options';
 import type { Direction } from '../zookeeper-options';
-import { lazily } from '../declaration';
+import { lazily, skipHiddenOption } from '../declaration';
 
 const exportDirectory = lazily(async () => (await import('./export.js')).exportDirectory);
 const importDirectory = lazily(async () => (await import('./import.js')).importDirectory);
@@ -35,10 +35,10 @@ Copying between ZooKeeper and Grove:
     protocol does not identify them. Those that are copied from Grove keep their kind.
   - The /zookeeper subtree, which holds the quotas, is never copied. Set the quotas again in the target.
   - The first pass overwrites only the znodes that differ. After that, a znode is written only if it changes in
-    the source, so other clients' writes to the target are preserved. After Ctrl-C, the command reports the
-    copied znodes that are missing or different in the target. Running it again overwrites them.
-  - Znodes that exist only in the target are kept unless you pass --delete. Deletions in the source during the
-    run are copied.
+    the source, so other clients' writes to the target are preserved. After Ctrl-C, the command fails if
+    copied znodes are missing or different in the target. Running it again overwrites them.
+  - Znodes that exist only in the target are kept unless you pass --delete, which has the same limit as for a
+    directory, with the source's leaves as files. Deletions in the source during the run are copied.
   - Watches do not report ACL changes, so these are copied by a final comparison after Ctrl-C.
   - If a znode's ACL would keep the command from writing, the ACL has an extra entry until the copy has finished.
     Only this copy can use the entry. Changing such a znode in a later run can require a superuser of the target.
@@ -50,19 +50,21 @@ Importing a directory:
     becomes an empty znode with version 1, to distinguish it from a directory.
   - A file named ${DATA_FILE} holds the data of its directory. grove export writes this file for a znode that has
     both data and children. The file name is not a valid znode name, so it cannot conflict with a child.
-  - Version control directories, such as .git, are skipped with a note, because they can contain credentials.
-  - --delete makes the subtree equal to the directory. It keeps ephemeral znodes and their ancestors, and the
-    znodes of files that cannot be read, such as dangling links.
-  - Symbolic links are followed. Dangling and cyclic links are skipped with a note.
+  - Version control directories, such as .git, are skipped, because they can contain credentials.
+  - Symbolic links are followed. Dangling links, cyclic links and special files are errors.
+  - A mounted Kubernetes ConfigMap or Secret is imported as its keys.
+  - --delete makes the subtree equal to the directory, but keeps ephemeral znodes and their ancestors. It fails if
+    any directory would lose more znodes than it has files, counting subdirectories, or if it would delete a
+    child of the cluster's root. --expect and --allow-bulk-delete accept such a plan.
+  - All changes are one transaction if they fit in a multi. Otherwise, permissions and quotas are checked first,
+    deletions come last, and repeating the command completes an interrupted import.
+  - Existing znodes keep their kind, TTL and ACL. An import never writes into an ephemeral znode.
   - The import fails before its first write if a name is not valid UTF-8 or contains a character that paths do
     not allow (control characters, private use characters, emoji).
   - The import survives replica failures, including the leader's, and creates each znode exactly once.
 ${zooKeeperHelp}`;
 
 const exportHelp = `
-An export omits the znodes that the access policy hides from you. If the policy denies you read access in
-the subtree, the command warns that the export may be incomplete.
-
 Exporting to a directory:
   - A znode with data becomes a file. A znode without data becomes a directory, or an empty file if it has no
     children and its data has been set at least once.
@@ -70,6 +72,7 @@ Exporting to a directory:
     grove import reads back. The file name is not a valid znode name, so it cannot conflict with a child.
   - A name or path that is too long for the file system is replaced by a hash. The original name is stored in an
     adjacent .path file, from which grove import restores it.
+  - An export of / omits /zookeeper, which holds the cluster's own settings.
 ${zooKeeperHelp}`;
 
 interface CopyOptions extends MirrorCommandOptions {
@@ -89,7 +92,9 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .command('import [dir] [path]')
     .description('import a directory as znodes, or copy from a running ZooKeeper (--from)')
     .option('--force', 'import into a non-empty znode, overwriting data')
-    .option('--dry-run', 'list what importing the directory would create, update and delete, and change nothing')
+    .option('--dry-run', 'print the changes as a diff, with a digest for --expect, and change nothing')
+    .option('--no-diff', 'with --dry-run: print no values')
+    .option('--expect <digest>', 'apply exactly the plan of a dry run, or fail if its files or znodes have changed; implies --force')
     .option('--include-vcs', 'also import .git and other version control directories')
     .option(
       '--from <zookeeper://host:port,.../path>',
@@ -130,6 +135,9 @@ function addMirrorOptions(command: Command, flag: string, deleteHelp: string): v
   command
     .option('--once', `with ${flag}: exit when the target is in sync, instead of following changes`)
     .option('--delete', deleteHelp)
+    .option('--allow-bulk-delete', 'with --delete: allow a directory to lose more znodes than the source has files in it')
+    .option('--allow-partial', 'exit with code 0 even if files or sequence counters cannot be copied, or the target has changed')
+    .option(...skipHiddenOption)
     .option('-a, --acl <list>', `with ${flag}: give every copied znode this ACL instead of the ACL that it has in the source`);
 }
 
@@ -142,7 +150,7 @@ async function runImport(context: Context, first: string | undefined, second: st
 async function runExport(context: Context, first: string | undefined, second: string | undefined, options: ExportOptions): Promise<void> {
   const syntax = 'export PATH DIR, or export --to zookeeper://HOST:PORT/PATH [PATH]';
   const [path, directory] = checkDirectoryArguments(first, second, options, syntax);
-  if (options.delete === true) throw usageError('--delete requires --to');
+  if (options.delete === true || options.allowPartial === true) throw usageError('--delete and --allow-partial require --to');
   return exportDirectory(context, path, directory, options);
 }
 
@@ -155,7 +163,8 @@ async function runMirror(
 ): Promise<void> {
   if (second !== undefined) throw usageError('with --from or --to, specify at most one path, which is the path in Grove');
   if (options.force === true) throw usageError('--force applies only to directories; a ZooKeeper copy always overwrites differences');
-  if (options.dryRun === true || options.includeVcs === true) throw usageError('--dry-run and --include-vcs apply only to directories');
+  if (options.dryRun === true || options.expect !== undefined || options.includeVcs === true)
+    throw usageError('--dry-run, --expect and --include-vcs apply only to directories');
   const security = await readSecurity(`--${direction}`, zooKeeperOptionsOf(options, direction, environment));
   return mirror(context, { url, security }, path, stateDirectoryOf(environment), options);
 }

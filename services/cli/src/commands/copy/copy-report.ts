@@ -5,9 +5,9 @@ import { plural } from '../../output/plural';
 
 const PATHS_SHOWN = 5;
 
-/** Returns the end of an "in sync" line: the size of the copy, and whether znodes may be missing from it. */
-export function summary({ znodes, bytes, mayBeIncomplete }: CopyState): string {
-  return `${plural(znodes, 'znode')}, ${plural(bytes, 'byte')}${mayBeIncomplete ? ', except for any znodes that the access policy hides' : ''}`;
+/** Returns the end of an "in sync" line: the size of the copy. */
+export function summary({ znodes, bytes }: CopyState): string {
+  return `${plural(znodes, 'znode')}, ${plural(bytes, 'byte')}`;
 }
 
 /** Returns the last line of a copy that was stopped with Ctrl-C. It says "in sync" only if the final comparison has confirmed that. */
@@ -24,19 +24,19 @@ export function stoppedLine(zxid: string, tally: CopyState): string {
     : `stopped at zxid ${zxid}, ${summary(tally)}; ${problems.join(', and ')}`;
 }
 
-export function divergenceNotes(tally: CopyState, root: string): string[] {
+export function divergenceProblems(tally: CopyState, root: string): string[] {
   const changed = tally.diverged('changed');
   const unreadable = tally.diverged('unreadable');
   const notes: string[] = [];
   if (changed.length > 0) {
     notes.push(
-      `warning: ${plural(changed.length, 'znode is', 'znodes are')} now ${tally.deletes ? 'missing, different or new' : 'missing or different'} in the target: ${listed(changed, root)}. ` +
+      `${plural(changed.length, 'znode is', 'znodes are')} now ${tally.deletes ? 'missing, different or new' : 'missing or different'} in the target: ${listed(changed, root)}. ` +
         "The copy preserves other clients' writes. To overwrite them with the source, run the command again",
     );
   }
   if (unreadable.length > 0) {
     notes.push(
-      `warning: you may not read ${plural(unreadable.length, 'znode')} in the target, so changes by other clients would go unnoticed: ` +
+      `you may not read ${plural(unreadable.length, 'znode')} in the target, so changes by other clients would go unnoticed: ` +
         `${listed(unreadable, root)}. To overwrite any such changes, run the command again as a superuser`,
     );
   }

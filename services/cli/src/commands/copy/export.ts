@@ -4,14 +4,14 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
 import { inParallel } from '@grove/subtree';
-import { fullPath } from '../../client/chroot';
+import { fullPath, isReservedIn } from '../../client/chroot';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
-import { incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
+import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { CliError, usageError } from '../../errors/cli-error';
 import { DATA_FILE, kindOf } from '../../files/file-kind';
 import { json } from '../../output/format';
-import { ExportLayout, PATH_FILE_SUFFIX } from '../../files/long-names';
+import { ExportLayout } from '../../files/long-names';
 import { plural } from '../../output/plural';
 import { Progress } from '../../output/progress';
 import { walkTree } from '../../client/walk-tree';
@@ -24,7 +24,7 @@ export async function exportDirectory(
   context: Context,
   path: string,
   directory: string,
-  options: { readonly force?: boolean },
+  options: { readonly force?: boolean; readonly skipHidden?: boolean },
 ): Promise<void> {
   checkPath(path);
   const { terminal } = context;
@@ -36,16 +36,10 @@ export async function exportDirectory(
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
     const layout = new ExportLayout(directory);
     const { folders, files } = await plan(context, client, path, layout);
-    const mayBeIncomplete = await mayHideZnodes(context, client, path);
-    if (mayBeIncomplete) terminal.note(incompleteExportWarning(path));
+    await requireVisibleSubtree(context, client, path, options.skipHidden);
     await mkdir(directory, { recursive: true });
     for (const each of folders) await mkdir(join(directory, each), { recursive: true });
     await inParallel(layout.pathFiles, FILES_AT_A_TIME, ([file, content]) => writeFile(join(directory, file), content));
-    if (layout.pathFiles.size > 0) {
-      terminal.note(
-        `${plural(layout.pathFiles.size, 'znode has', 'znodes have')} a hashed file name because the name or path is too long for the file system; \`grove import\` restores the names from the *${PATH_FILE_SUFFIX} files`,
-      );
-    }
     const progress = new Progress(terminal, 'exported', { total: files.length });
     let bytes = 0;
     await inParallel(files, FILES_AT_A_TIME, async ({ file, znode }) => {
@@ -55,7 +49,7 @@ export async function exportDirectory(
       bytes += data.length;
       progress.advance();
     });
-    return { files: progress.done, folders: folders.length, bytes, ...(mayBeIncomplete && { mayBeIncomplete }) };
+    return { files: progress.done, folders: folders.length, bytes };
   });
   terminal.progress('');
   if (context.output === 'json') terminal.out(json({ path, folder: directory, ...counts }));
@@ -101,6 +95,8 @@ async function plan(
   await walkTree(client, path, ({ path: each, stat }) => {
     // Skip the access policy, which contains password hashes that do not belong in an export.
     if (fullPath(context, each) === POLICY_PATH && stat.numChildren === 0) return;
+    // An import could not write these znodes back.
+    if (isReservedIn(context, each) && !isReservedIn(context, path)) return;
     const below = each.slice(path === '/' ? 0 : path.length);
     const znode = below === '/' ? '' : below;
     const kind = znode === '' && stat.dataLength === 0 ? 'folder' : kindOf(stat);

@@ -5,23 +5,27 @@ import type { OpenSide } from '@grove/migration/dist/mirror/side';
 import type { CopyState } from '@grove/migration/dist/mirror/copy-state';
 import { zooKeeperSides } from '@grove/migration/dist/mirror/zookeeper-side';
 import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/access';
+import { absolutePath } from '@grove/subtree';
 import { parseAcl } from '../../input/acl-text';
-import { isReservedIn } from '../../client/chroot';
+import { isReservedIn, withoutChroot } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
-import { incompleteExportWarning } from '../../client/policy-restriction';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
 import { plural } from '../../output/plural';
 import { Progress } from '../../output/progress';
 import { parseZooKeeperAddress } from '../../zookeeper/address';
-import { divergenceNotes, notCopied, summaryNotes, stoppedLine, summary } from './copy-report';
+import { refuseBulkDeletion } from './bulk-deletion';
+import { divergenceProblems, notCopied, summaryNotes, stoppedLine, summary } from './copy-report';
 import { groveSides } from './grove-side';
 
 export interface MirrorCommandOptions {
   readonly once?: boolean;
   readonly delete?: boolean;
+  readonly allowBulkDelete?: boolean;
+  readonly allowPartial?: boolean;
+  readonly skipHidden?: boolean;
   /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl?: string;
 }
@@ -51,10 +55,19 @@ export async function mirror(
   const isImport = security.prefix === '--from';
   const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const identities = digestIdentitiesOf(security.auth);
-  const zooKeeper = zooKeeperSides({ address, security, identities, giveUpAfterMs: context.timeoutMs, note: terminal.note });
+  const problems = new Set<string>();
+  const onShortfall = (problem: string): void => {
+    if (!problems.has(problem)) terminal.note(problem);
+    problems.add(problem);
+  };
+  const zooKeeper = zooKeeperSides({ address, security, identities, giveUpAfterMs: context.timeoutMs, onShortfall });
   const grove = groveSides(context, path);
   const [openSource, openTarget]: readonly [OpenSide, OpenSide] = isImport ? [zooKeeper, grove] : [grove, zooKeeper];
   const targetRoot = isImport ? path : address.path;
+  const inTarget = (paths: readonly string[]): string[] => paths.map((each) => absolutePath(targetRoot, each));
+  const checkDeletions = (deleted: readonly string[], leaves: readonly string[]): void =>
+    refuseBulkDeletion(isImport ? context : withoutChroot(context), targetRoot, inTarget(deleted), inTarget(leaves));
+  const mayBeIncomplete = options.skipHidden === true;
   const once = options.once === true;
   const comparing = new Progress(terminal, 'compared');
   let isAgain = false;
@@ -65,7 +78,7 @@ export async function mirror(
     acl,
     deletes: options.delete === true,
     once,
-    credentials: credentialFiles(stateDirectory, terminal.note),
+    credentials: credentialFiles(stateDirectory),
     interrupted: terminal.interrupted,
     note: terminal.note,
     progress: (copyState, isFollowing) => {
@@ -76,17 +89,17 @@ export async function mirror(
         terminal.progress(`following: ${plural(copyState.znodes, 'znode')}; ${copyState.written} written, ${copyState.deleted} deleted`);
       else comparing.advance();
     },
-    onRestricted: () => {
-      terminal.note(incompleteExportWarning(path));
-      if (options.delete === true) terminal.note('warning: --delete also deletes the hidden znodes from the target');
-    },
+    skipsHidden: mayBeIncomplete,
+    ...(options.allowBulkDelete !== true && { checkDeletions }),
+    onShortfall,
     onBehind: () => terminal.note('the source has changed; catching up'),
     onCaughtUp: (at, copyState) => {
       terminal.progress('');
       if (!isAgain) for (const line of summaryNotes(copyState)) terminal.note(line);
       if (!once && copyState.occupied.length > 0) terminal.note(notCopied(copyState, targetRoot));
       const end = once ? '' : '; caught up and following changes. Press Ctrl-C to finish the copy';
-      report(context, at, copyState, !once, `in sync${isAgain ? ' again' : ''} at zxid ${at}, ${summary(copyState)}${end}`);
+      const line = `in sync${isAgain ? ' again' : ''} at zxid ${at}, ${summary(copyState)}${end}`;
+      report(context, at, copyState, line, { isFollowing: !once, mayBeIncomplete });
       isAgain = true;
     },
   }).catch((error: unknown) => {
@@ -94,15 +107,17 @@ export async function mirror(
   });
   terminal.progress('');
   if (!once) {
-    for (const line of divergenceNotes(tally, targetRoot)) terminal.note(line);
+    for (const problem of divergenceProblems(tally, targetRoot)) onShortfall(problem);
     const counts = { changedInTarget: tally.diverged('changed').length, unreadableInTarget: tally.diverged('unreadable').length };
-    report(context, zxid, tally, false, stoppedLine(zxid, tally), counts);
+    report(context, zxid, tally, stoppedLine(zxid, tally), { isFollowing: false, mayBeIncomplete, ...counts });
   }
   if (tally.occupied.length > 0) throw new CliError(notCopied(tally, targetRoot));
+  if (problems.size > 0 && options.allowPartial !== true)
+    throw new CliError('the target differs from the source, as reported above; correct that, or pass --allow-partial');
 }
 
-function report(context: Context, zxid: string, tally: CopyState, isFollowing: boolean, line: string, more: object = {}): void {
-  const { znodes, bytes, written, deleted, ephemerals, leftAlone, mayBeIncomplete } = tally;
-  const values = { zxid, znodes, bytes, written, deleted, ephemerals, leftAlone, isFollowing, mayBeIncomplete, ...more };
+function report(context: Context, zxid: string, tally: CopyState, line: string, more: object): void {
+  const { znodes, bytes, written, deleted, ephemerals, leftAlone } = tally;
+  const values = { zxid, znodes, bytes, written, deleted, ephemerals, leftAlone, ...more };
   context.terminal.out(context.output === 'json' ? `${JSON.stringify(values)}\n` : `${line}\n`);
 }

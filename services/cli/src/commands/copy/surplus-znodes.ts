@@ -5,7 +5,7 @@ import { parentOf } from '@grove/wire';
 import type { Stat } from '@grove/wire';
 import type { Progress } from '../../output/progress';
 
-interface Surplus {
+export interface Surplus {
   readonly path: string;
   readonly stat: Stat;
 }
@@ -41,7 +41,7 @@ export async function deleteUnchanged(cluster: Cluster, znodes: readonly Surplus
     for await (const batch of cluster.writeAll(level.map(({ path, stat }) => ({ path, parts: [deletePart(path, stat)] })))) {
       for (const [{ path }, outcome] of batch) {
         if (typeof outcome === 'number' || outcome.code === ErrorCode.NONODE) continue;
-        const cause = outcome.action === 'failed' ? outcome.reason : 'another client has changed it; run the import again';
+        const cause = outcome.action === 'failed' ? outcome.reason : 'another client has changed it';
         throw new SubtreeError(outcome.code, path, `the files were imported, but this znode could not be deleted: ${cause}`);
       }
       progress.advance(batch.length);

@@ -19,12 +19,14 @@ const OPEN_ACL = 'world:anyone:cdrwa';
 const LINE_COLORS: Readonly<Record<string, Color | undefined>> = { '-': 'red', '+': 'green', '@': 'cyan' };
 
 type Side = HistoricalZnode | null;
+/** A value to compare, or null if the znode does not exist. A null `stat` means that the caller may not read it. */
+export type DataSide = (Pick<HistoricalZnode, 'data' | 'noData'> & Partial<Pick<HistoricalZnode, 'stat'>>) | null;
 
 /** Describes how a znode differs between two states, as lines of text. */
 export class ZnodeDiffer {
   private spentMs = 0;
 
-  dataLines(before: Side, after: Side): string[] {
+  dataLines(before: DataSide, after: DataSide): string[] {
     const [from, to] = [textOf(before), textOf(after)];
     const summary = (): string[] => [...(before ? [`-(${summaryOf(before)})`] : []), ...(after ? [`+(${summaryOf(after)})`] : [])];
     if (from === null || to === null) return summary();
@@ -99,7 +101,7 @@ function aclText(znode: Side): string {
 }
 
 /** Returns null if the data is not text or is unreadable. */
-function textOf(znode: Side): string | null {
+function textOf(znode: DataSide): string | null {
   if (znode === null) return '';
   return znode.stat !== null && isUtf8(znode.data) && !znode.data.includes(0) ? Buffer.from(znode.data).toString() : null;
 }
@@ -108,7 +110,7 @@ function linesOf(text: string): string[] {
   return text === '' ? [] : text.replace(/\n$/, '').split('\n');
 }
 
-function summaryOf(znode: HistoricalZnode): string {
+function summaryOf(znode: NonNullable<DataSide>): string {
   const { data, noData, stat } = znode;
   if (stat === null) return 'permission denied';
   if (data.length === 0) return noData ? 'null data' : 'empty data';

@@ -1,0 +1,91 @@
+import { GroveError } from '@grove/client';
+import type { GroveClient } from '@grove/client';
+import { Planner, SubtreeError, Transfer, deletePart, relativePath } from '@grove/subtree';
+import type { Cluster } from '@grove/subtree';
+import { parentOf } from '@grove/wire';
+import type { Context } from '../../client/context';
+import { createChroot } from '../../client/missing-chroot';
+import { suggestedCommand } from '../../client/suggested-command';
+import { Progress } from '../../output/progress';
+import { checkPermissions, checkQuotas } from './check-plan';
+import { changedPaths, loadSteps } from './import-plan';
+import type { ImportPlan } from './import-plan';
+import { deleteUnchanged } from './surplus-znodes';
+
+export interface Applied {
+  readonly atomic: boolean;
+  readonly lowCounters: readonly string[];
+  /** Null if nothing was changed, or if the replica records no history. */
+  readonly undo: string | null;
+}
+
+/** Writes a plan in one transaction if it fits. Otherwise, checks it first, and deletes last, so that a renamed file is never missing. */
+export async function applyPlan(
+  context: Context,
+  cluster: Cluster,
+  client: GroveClient,
+  root: string,
+  planned: ImportPlan,
+): Promise<Applied> {
+  const { terminal } = context;
+  if (planned.writes.length + planned.deletions.length === 0) return { atomic: true, lowCounters: [], undo: null };
+  const plan = await withChroot(cluster, client, planned);
+  const { writes, deletions } = plan;
+  const hasHistory = await recordsHistory(client);
+  const progress = new Progress(terminal, 'imported', { total: writes.length });
+  const transfer = new Transfer(cluster, {
+    moved: null,
+    atomicPrefix: deletions.map(({ path, stat }) => deletePart(path, stat)).reverse(),
+    onProgress: ({ written }) => progress.reach(written),
+  });
+  const atomic = writes.every(({ file }) => file === undefined) && transfer.isAtomic(writes.map(({ step }) => step));
+  let earlierZxid = client.lastZxid;
+  const undo = (): string | null => (hasHistory ? undoCommand(context, changedPaths(plan), earlierZxid) : null);
+  try {
+    if (!atomic) {
+      await checkQuotas(context, client, root, plan);
+      await checkPermissions(cluster, plan);
+      earlierZxid = client.lastZxid;
+    }
+    const { lowCounters } = await transfer.run(loadSteps(cluster, writes));
+    if (transfer.committedZxid === null)
+      await deleteUnchanged(cluster, deletions, new Progress(terminal, 'deleted', { total: deletions.length }));
+    else earlierZxid = transfer.committedZxid - 1;
+    return { atomic, lowCounters, undo: undo() };
+  } catch (error) {
+    if (transfer.stage === 'copying') {
+      const command = undo();
+      const remedy = 'To finish it, repeat it; --expect then needs a new dry run';
+      terminal.note(
+        `grove: the import stopped after some of its transactions. ${remedy}${command === null ? '' : `. To undo it, run: ${command}`}`,
+      );
+    } else if (transfer.stage === 'reading' && error instanceof SubtreeError) {
+      throw new SubtreeError(error.code, error.path, `${error.detail}; nothing was changed`);
+    }
+    throw error;
+  }
+}
+
+/** Creates a missing chroot, whose ancestors no step can name. A step that would have created it is planned again. */
+async function withChroot(cluster: Cluster, client: GroveClient, plan: ImportPlan): Promise<ImportPlan> {
+  await createChroot(client);
+  const [first, ...others] = plan.writes;
+  if (first?.step.path !== '/' || first.step.existing !== null) return plan;
+  const steps = await new Planner(cluster, 'data').plan([first.step.znode]);
+  return { ...plan, writes: [...steps.map((step) => ({ ...first, step })), ...others] };
+}
+
+async function recordsHistory({ history }: GroveClient): Promise<boolean> {
+  const info = await history.info().catch((error: unknown) => {
+    if (!(error instanceof GroveError)) throw error;
+  });
+  return info?.inactiveReason === '';
+}
+
+/** A restore also reverts later writes, so it is limited to the smallest subtree that contains all changes. */
+function undoCommand(context: Context, paths: readonly string[], zxid: number): string | null {
+  let [root] = paths;
+  if (root === undefined) return null;
+  for (const path of paths) while (relativePath(root, path) === null) root = parentOf(root);
+  return suggestedCommand(context, ['restore', root, '--at', String(zxid), '--overwrite', '--delete-newer', '--exact']);
+}
