@@ -46,17 +46,13 @@ export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
 
-/** Likely guesses for `version`. If one were ignored, the write would be unconditional. */
-const VERSION_SYNONYM = /^(expected|if|acl|expected_?acl)_?version$/i;
-
 /** Returns true for an array, a promise, an AbortSignal or a Date. */
 function isOtherArgument(value: object): boolean {
   return Array.isArray(value) || 'then' in value || 'aborted' in value || ('getTime' in value && isDate(value));
 }
 
 /**
- * Validates an options object. Null and undefined values count as absent. Unknown keys are allowed, because callers share options objects
- * between different calls. However, an unknown key is rejected if it looks like a misspelling of an option that is absent.
+ * Validates an options object, and rejects unknown names. Null and undefined values count as absent.
  * @internal
  */
 export function checkOptions(options: unknown, types: OptionTypes): void {
@@ -65,39 +61,18 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
   }
   for (const key in options) {
     const value = (options as Record<string, unknown>)[key];
-    if (value === undefined || value === null) continue;
+    if (value === undefined) continue;
     const type = types[key];
-    if (type === undefined) {
-      if ('version' in types && VERSION_SYNONYM.test(key) && ((options as { version?: unknown }).version ?? null) === null)
-        throw new TypeError(`unknown option ${key}; did you mean version?`);
-      const intended = Object.keys(types).find((name) => !(name in options) && isMisspelling(key, name));
-      if (intended !== undefined) throw new TypeError(`unknown option ${key}; did you mean ${intended}?`);
-    } else if (!type.accepts(value)) throw new TypeError(`${key} must be ${type.expected}`);
+    if (type === undefined) throw new TypeError(`unknown option ${key}; use ${Object.keys(types).join(', ')}`);
+    if (value !== null && !type.accepts(value)) throw new TypeError(`${key} must be ${type.expected}`);
   }
 }
-
-/** Like `checkOptions`, but rejects every unknown key. Used where an ignored key could silently drop a condition. */
-export function checkKnownOptions(options: object, types: OptionTypes): void {
-  checkOptions(options, types);
-  for (const [key, value] of Object.entries(options)) {
-    if (value !== undefined && !Object.hasOwn(types, key))
-      throw new TypeError(`unknown option ${key}; use ${Object.keys(types).join(', ')}`);
-  }
-}
-
-/** Minimum length of an option name for typo detection by edit distance. Shorter names are often one edit away from an unrelated word. */
-const EDITED_NAME_LENGTH_MIN = 5;
 
 /**
- * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter.
+ * Returns true for an object literal. A method that is often passed as a listener, such as `close`, treats only such an argument as its
+ * options. The test does not name `Object.prototype`, which differs between realms.
+ * @internal
  */
-function isMisspelling(key: string, name: string): boolean {
-  const normalizedKey = key.toLowerCase().replaceAll('_', '');
-  const known = name.toLowerCase();
-  if (normalizedKey === known || `${normalizedKey}ms` === known) return true;
-  if (known.length < EDITED_NAME_LENGTH_MIN) return false;
-  let at = 0;
-  while (at < known.length && normalizedKey[at] === known[at]) at++;
-  const suffix = normalizedKey.slice(at + 1);
-  return suffix === known.slice(at + 1) || suffix === known.slice(at) || normalizedKey.slice(at) === known.slice(at + 1);
+export function isObjectLiteral(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
 }

@@ -1,4 +1,4 @@
-import { connect } from './index';
+import { changeMembers, connect } from './index';
 import type { GroveClient } from './index';
 import { FakeServer } from './testing/fake-server';
 
@@ -24,16 +24,16 @@ const listener = (): void => undefined;
 
 test.each<[string, unknown[], string]>([
   ['setData', ['/a', 'new', 7], 'options must be an object'],
-  ['setData', ['/a', 'new', { Version: 7 }], 'did you mean version'],
-  ['setData', ['/a', 'new', { expectedVersion: 7 }], 'did you mean version'],
-  ['delete', ['/a', { ifVersion: 7, version: undefined }], 'did you mean version'],
-  ['setAcl', ['/a', [], { aclVersion: 7 }], 'did you mean version'],
+  ['setData', ['/a', 'new', { Version: 7 }], 'unknown option Version'],
+  ['setData', ['/a', 'new', { expectedVersion: 7 }], 'unknown option expectedVersion'],
+  ['delete', ['/a', { ifVersion: 7, version: undefined }], 'unknown option ifVersion'],
+  ['setAcl', ['/a', [], { aclVersion: 7 }], 'unknown option aclVersion'],
   ['setData', ['/a', 'new', { version: NaN }], 'version must be'],
   ['setData', ['/a', 'new', { version: 2 ** 32 }], 'version must be'],
   ['delete', ['/a', 7], 'options must be an object'],
   ['setAcl', ['/a', [], 7], 'options must be an object'],
-  ['create', ['/b', '', { ephemral: true }], 'did you mean ephemeral'],
-  ['create', ['/b', '', { ttl: 5 }], 'did you mean ttlMs'],
+  ['create', ['/b', '', { ephemral: true }], 'unknown option ephemral'],
+  ['create', ['/b', '', { ttl: 5 }], 'unknown option ttl'],
   ['create', ['/b', '', { sequential: 'false' }], 'sequential must be'],
   ['getData', [5], 'path must be a string'],
   ['getData', ['/a', listener], 'options must be an object'],
@@ -50,12 +50,22 @@ test.each<[string, unknown[], string]>([
   ['multi', [[{ type: 'create', path: '/b', data: '', kind: 'EPHEMERAL' }]], 'kind must be'],
   ['multi', [[{ type: 'delete', path: '/a', expectedVersion: 7 }]], 'unknown option expectedVersion'],
   ['multi', [[{ type: 'create', path: '/b', data: '', container: true }]], 'unknown option container'],
-  ['setData', ['/a', 'new', { expectedMzxid: 7 }], 'only put and delete'],
+  ['setData', ['/a', 'new', { expectedMzxid: 7 }], 'unknown option expectedMzxid'],
   ['put', ['/a', 'new', { version: 7 }], 'unknown option version'],
   ['put', ['/a', 'new', { expectedMzxid: NaN }], 'expectedMzxid must be'],
   ['update', ['/a', 'new'], 'must be a function'],
   ['update', ['/a', listener], 'the result of the update function'],
   ['getSubtree', ['/a', { depth: 1 }], 'unknown option depth'],
+  ['create', ['/b', '', { mode: 'ephemeral' }], 'unknown option mode; use ephemeral,'],
+  ['setData', ['/a', 'new', { subtree: true }], 'unknown option subtree'],
+  ['getData', ['/a', { linearizable: true }], 'unknown option linearizable'],
+  ['getChildren', ['/a', { withData: true }], 'unknown option withData'],
+  ['getAcl', ['/a', { watch: listener }], 'unknown option watch'],
+  ['sync', ['/a', { timeoutMs: 5 }], 'unknown option timeoutMs'],
+  ['multi', [[{ type: 'delete', path: '/a', version: 0, recursive: true }]], 'unknown option recursive'],
+  ['multi', [[{ type: 'delete', path: '/a' }], { dryRun: true }], 'unknown option dryRun'],
+  ['watchStream', ['/a', { cursor: Uint8Array.of(1) }], 'unknown option cursor'],
+  ['close', [{ timeout: 5 }], 'unknown option timeout'],
   ['getData', ['/a', { signal: true }], 'signal must be'],
   ['multiRead', [[{ type: 'get', path: '/a' }]], 'type must be'],
   ['watchStream', ['/a', { startCursor: 'abc' }], 'startCursor must be'],
@@ -67,7 +77,7 @@ test.each<[string, unknown[], string]>([
 test.each<[string, unknown[]]>([
   ['getData', ['/a', false]],
   ['getData', ['/a', 3]],
-  ['getData', ['/a', { watch: null, traceId: 1 }]],
+  ['getData', ['/a', { watch: null }]],
   ['setData', ['/a', 'old', -1]],
   ['setData', ['/a', 'old', { version: null }]],
   ['create', ['/c', '', { ephemeral: 1, sequential: undefined }]],
@@ -76,9 +86,16 @@ test.each<[string, unknown[]]>([
 });
 
 test.each([
-  [{ sessionTimeout: 5_000 }, 'did you mean sessionTimeoutMs'],
+  [{ sessionTimeout: 5_000 }, 'unknown option sessionTimeout'],
+  [{ ssl: {} }, 'unknown option ssl'],
+  [{ tls: { caPath: 'ca.crt' } }, 'unknown option caPath'],
   [{ connectTimeoutMs: '5s' }, 'connectTimeoutMs must be'],
   [{ auth: { scheme: 'digest', credential: 'a:b' } }, 'auth must be'],
 ])('connect rejects %j', async (options, message) => {
   await expect(connect({ endpoints, ...(options as object) })).rejects.toThrow(message);
+});
+
+test('a membership change with a misspelled dryRun is not sent', async () => {
+  const change = { version: null, joining: [], leaving: [3], members: null, dryrun: true };
+  await expect(changeMembers(endpoints, change)).rejects.toThrow('unknown option dryrun');
 });

@@ -14,7 +14,7 @@ import type {
 } from '@grove/wire';
 import { closeAbandonedSession } from './abandoned-session';
 import { onAbort, pause } from './abort-listeners';
-import { checkFunction, checkOptions } from './argument-checks';
+import { checkFunction, checkOptions, isObjectLiteral } from './argument-checks';
 import type { AbortOptions, AddWatchOptions, Auth, ChildrenOptions, CloseOptions, CreateOptions, DeleteOptions } from './client-options';
 import type { FreshnessOptions, ClientPutOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions, SubtreeOptions } from './client-options';
 import type { UpdateOptions, VersionOption, WatchHandle } from './client-options';
@@ -27,7 +27,7 @@ import type { HistoryConnection } from './history/history-calls';
 import { TIMER_MS_MAX } from './node-clock';
 import { advanceOperation, createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
 import type { OperationOf } from './operations';
-import { checkReadParts, removeWatchesTypes } from './option-types';
+import { checkReadParts, closeTypes, removeWatchesTypes } from './option-types';
 import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
 import { addPersistentWatch } from './persistent-watch';
 import { RequestSender, noOptions, signalOf } from './request-sender';
@@ -232,9 +232,6 @@ export class GroveClient implements AsyncDisposable {
     path: string,
     options: ReadOptions = noOptions,
   ): Promise<{ readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> {
-    if ((options as ChildrenOptions).createdUpTo !== undefined) {
-      return Promise.reject(new TypeError('getChildren does not support createdUpTo; use children or getChildrenPages'));
-    }
     return this.sender.call({ type: 'getChildren', path, watch: typeof options.watch === 'function' }, path, options, listed);
   }
 
@@ -298,7 +295,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   advanceSequence(path: string, next: number, options: AbortOptions = noOptions): Promise<{ readonly stat: Stat; readonly zxid: number }> {
-    return this.sender.call(() => advanceOperation(path, next), path, signalOf(options), changed);
+    return this.sender.call(() => advanceOperation(path, next), path, options, changed);
   }
 
   /**
@@ -331,7 +328,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NONODE, NOAUTH, or BADARGUMENTS if an ancestor or descendant has a quota.
    */
   setQuota(path: string, limits: QuotaLimits, options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
-    return this.sender.call(() => quotaOperation(path, limits), path, signalOf(options), done);
+    return this.sender.call(() => quotaOperation(path, limits), path, options, done);
   }
 
   /**
@@ -339,7 +336,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   removeQuota(path: string, options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
-    return this.sender.call({ type: 'removeQuota', path }, path, signalOf(options), done);
+    return this.sender.call({ type: 'removeQuota', path }, path, options, done);
   }
 
   /**
@@ -365,7 +362,7 @@ export class GroveClient implements AsyncDisposable {
       sent = multi.parts;
       return multi;
     };
-    return this.sender.call(operation, '', signalOf(options), {
+    return this.sender.call(operation, '', options, {
       of: ({ results }, zxid) => ({ results: outcomesOf(results, sent), zxid }),
     });
   }
@@ -383,7 +380,7 @@ export class GroveClient implements AsyncDisposable {
 
   /** Resolves once the connected replica has applied every write that was acknowledged before the call. */
   sync(path = '/', options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
-    return this.sender.call({ type: 'sync', path }, path, signalOf(options), done);
+    return this.sender.call({ type: 'sync', path }, path, options, done);
   }
 
   /**
@@ -412,7 +409,7 @@ export class GroveClient implements AsyncDisposable {
 
   /** Returns whether the server has a watch of the given type (default: `any`) for this session on the path. */
   checkWatches(path: string, type: WatcherType = 'any', options: AbortOptions = noOptions): Promise<boolean> {
-    return this.sender.call(() => ({ type: 'checkWatches', path, ...(type !== 'any' && { watcherType: type }) }), path, signalOf(options), {
+    return this.sender.call(() => ({ type: 'checkWatches', path, ...(type !== 'any' && { watcherType: type }) }), path, options, {
       of: () => true,
       unless: { code: ErrorCode.NOWATCHER, value: false },
     });
@@ -432,14 +429,15 @@ export class GroveClient implements AsyncDisposable {
   /**
    * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the
    * session is left to expire. The writes in flight then reject with OUTCOMEUNKNOWN, and those never sent with CONNECTIONLOSS; each message
-   * has both numbers. A number stands for `timeoutMs`. Never rejects.
+   * has both numbers. A number stands for `timeoutMs`. Rejects only with a TypeError for an invalid option.
    */
   close(options: CloseOptions | number = {}): Promise<void> {
     const isObject = typeof options === 'object';
     const timeoutMs = isObject ? ((options as CloseOptions | null)?.timeoutMs ?? null) : options;
     const { signal } = signalOf(options);
-    this.closeRequest.abort();
     return new Promise((resolve) => {
+      if (isObjectLiteral(options)) checkOptions(options, closeTypes);
+      this.closeRequest.abort();
       const abandon = (): void => this.core.abandon();
       let timer: NodeJS.Timeout;
       if (signal?.aborted === true) timer = setTimeout(abandon, 0);

@@ -7,10 +7,12 @@ import {
   encodeNumberedRequest,
 } from '@grove/wire';
 import type { Examination, SessionDetails, Traffic } from '@grove/wire';
+import { checkOptions } from './argument-checks';
 import { authenticatedCall } from './authenticated-call';
 import { methods, openChannel } from './grpc-channel';
 import { buildCallOptions } from './membership';
 import type { MembershipOptions } from './membership';
+import { sessionsFilterTypes } from './option-types';
 import { channelCredentials } from './tls';
 import { ANSWER_MS, unaryCall } from './unary';
 
@@ -36,9 +38,11 @@ export function examine(endpoint: string, options: MembershipOptions = {}): Prom
  */
 export async function listSessions(
   endpoint: string,
-  { sessionId = 0, owningBelow = '' }: SessionsFilter = {},
+  filter: SessionsFilter = {},
   options: MembershipOptions = {},
 ): Promise<readonly SessionDetails[]> {
+  checkOptions(filter, sessionsFilterTypes);
+  const { sessionId = 0, owningBelow = '' } = filter;
   const channel = openChannel(endpoint, channelCredentials(options));
   const found: SessionDetails[] = [];
   try {

@@ -1,6 +1,6 @@
 export { pause } from './abort-listeners';
 export { changePolicy, createPolicy, newUser, readPolicy } from './access-policy';
-export { checkFunction, checkOptions, optionTypes } from './argument-checks';
+export { checkFunction, checkOptions, isObjectLiteral, optionTypes } from './argument-checks';
 export { GroveClient } from './client';
 export type { AddWatchOptions, AuthOptions, ChildrenOptions, ConnectOptions, CreateOptions } from './client-options';
 export type { DeleteOptions, FreshnessOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions } from './client-options';

@@ -14,7 +14,7 @@ import type { Endpoints } from './endpoints';
 import { FEATURE_LEVEL_MIN, levelTooLow } from './feature-level';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
-import { unaryTypes } from './option-types';
+import { membershipChangeTypes, unaryTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
@@ -67,6 +67,7 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
  */
 export async function changeMembers(endpoints: Endpoints, change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
+  checkOptions(change, membershipChangeTypes);
   const call = await buildCallOptions(options, TIMEOUT_MS);
   const request = asBuffer(encodeMembershipChange(change, call));
   const listRequest = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));

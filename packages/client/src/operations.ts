@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import type { MultiPart, Operation, OperationType } from '@grove/wire';
-import { checkKnownOptions, checkOptions, numberOf } from './argument-checks';
+import { checkOptions, numberOf } from './argument-checks';
 import type { CreateOptions, DeleteOptions, ClientPutOptions, QuotaLimits, VersionOption } from './client-options';
 import { dataOf } from './data';
 import type { DataInput, MultiPartInput } from './data';
@@ -59,7 +59,7 @@ export function deleteOperation(path: string, options: DeleteOptions): Operation
 }
 
 export function putOperation(path: string, data: DataInput, options: ClientPutOptions): OperationOf<'put'> {
-  checkKnownOptions(options, putTypes);
+  checkOptions(options, putTypes);
   const { acl, parents } = options;
   if ((data as unknown) === null) throw new TypeError(`put cannot store null data in ${path}; pass '' for empty data, or use setData`);
   return { type: 'put', path, ...dataOf(path, data), ...(acl && { acl }), ...(parents && { parents: true }), ...mzxidCondition(options) };

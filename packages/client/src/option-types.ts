@@ -1,8 +1,11 @@
 import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber, isClusterId } from '@grove/wire';
-import { checkKnownOptions, checkOptions, numberOf, oneOf, optionTypes } from './argument-checks';
+import type { MembershipChange, OperationType } from '@grove/wire';
+import { checkOptions, numberOf, oneOf, optionTypes } from './argument-checks';
 import type { OptionType, OptionTypes } from './argument-checks';
+import type { AbortOptions, CloseOptions, FreshnessOptions, ReadOptions, VersionOption } from './client-options';
 import type { AddWatchOptions, ChildrenOptions, ConnectOptions, CreateOptions, DeleteOptions } from './client-options';
 import type { ClientPutOptions, QuotaLimits, RemoveWatchesOptions, SubtreeOptions, UpdateOptions } from './client-options';
+import type { TlsOptions } from './tls-options';
 
 /** Maps each option in `Options` to the validator that checks its type at run time. */
 
@@ -20,24 +23,32 @@ const mzxid: OptionType = {
   expected: 'the mzxid of a Stat, or -1',
   accepts: (value) => Number.isSafeInteger(numberOf(value)) && numberOf(value) >= -1,
 };
-const noMzxid: OptionType = { expected: 'omitted, because only put and delete support it', accepts: () => false };
 const consistency = oneOf('local', 'linearizable');
 
-export const chroot: OptionType = { expected: 'a path, such as /app', accepts: (value) => typeof value === 'string' };
-export const clientName: OptionType = { expected: 'a string', accepts: (value) => typeof value === 'string' };
-export const clusterIdTypes = { clusterId, signal };
+const chroot: OptionType = { expected: 'a path, such as /app', accepts: (value) => typeof value === 'string' };
+const text: OptionType = { expected: 'a string', accepts: (value) => typeof value === 'string' };
+/** The options of every function that opens its own connection. */
+const connectionTypes = { clusterId, clientName: text, tls: unchecked, credentials: unchecked, signal };
+
+export const abortTypes: TypesOf<AbortOptions> = { signal };
+export const closeTypes: TypesOf<CloseOptions> = { timeoutMs: number, signal };
+export const tlsTypes: TypesOf<TlsOptions> = {
+  ca: unchecked,
+  cert: unchecked,
+  key: unchecked,
+  caFile: text,
+  certFile: text,
+  keyFile: text,
+  serverName: text,
+};
 export const connectTypes: TypesOf<ConnectOptions> = {
   endpoints: unchecked,
   chroot,
-  clusterId,
-  clientName,
+  ...connectionTypes,
   skipOtherClusters: flag,
   sessionTimeoutMs: number,
   connectTimeoutMs: number,
   auth: list,
-  tls: unchecked,
-  credentials: unchecked,
-  signal,
   shuffleEndpoints: flag,
   allowReadOnly: flag,
   attemptTimeoutMs: number,
@@ -78,49 +89,77 @@ export const addWatchTypes: TypesOf<AddWatchOptions> = {
 };
 export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag, signal };
 export const watchStreamTypes = {
-  ...addWatchTypes,
+  endpoints: unchecked,
   chroot,
-  clusterId,
+  ...connectionTypes,
+  recursive: flag,
+  types,
+  withData: flag,
+  withPreviousData: flag,
   startCursor: bytes,
   minZxid: number,
   auth: list,
   silenceMsMax: number,
   giveUpAfterMs: number,
 };
-export const unaryTypes = { timeoutMs: number, auth: list, clusterId, signal };
-export const terminateTypes = { force: flag, noWait: flag };
+export const unaryTypes = { ...connectionTypes, timeoutMs: number, auth: list };
+export const terminateTypes = { ...unaryTypes, force: flag, noWait: flag };
+export const snapshotTypes = { ...connectionTypes, auth: list, silenceMsMax: number };
+export const writeOnceTypes = {
+  ...connectionTypes,
+  chroot,
+  timeoutMs: number,
+  attemptTimeoutMs: number,
+  requestId: bytes,
+  session: unchecked,
+  identities: list,
+};
+export const sessionsFilterTypes = { sessionId: number, owningBelow: text };
+export const membershipChangeTypes: TypesOf<MembershipChange> = {
+  version: number,
+  joining: list,
+  leaving: list,
+  members: list,
+  featureLevel: number,
+  observing: list,
+  promoting: list,
+  replacing: list,
+  dryRun: flag,
+};
 
-const deleteTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag, expectedMzxid: mzxid, signal };
-const versionedTypes = { ...deleteTypes, expectedMzxid: noMzxid };
-const readTypes: TypesOf<ChildrenOptions> = {
+const versionedTypes: TypesOf<VersionOption> = { version: int32, signal };
+const deleteTypes: TypesOf<DeleteOptions> = { ...versionedTypes, subtree: flag, expectedMzxid: mzxid };
+const freshnessTypes: TypesOf<FreshnessOptions> = { consistency, minZxid: number, signal };
+const readTypes: TypesOf<ReadOptions> = { watch: callback, ...freshnessTypes };
+export const childrenTypes: TypesOf<ChildrenOptions> = {
+  ...readTypes,
   createdUpTo: {
     expected: 'a zxid (an integer from 0 to 2^53 - 2)',
     accepts: (value) => typeof value === 'number' && Number.isSafeInteger(value + 1) && value >= 0,
   },
-  watch: callback,
-  consistency,
-  minZxid: number,
   pageSize: number,
   withData: flag,
   withStat: flag,
-  signal,
+};
+const typesOfRead: Partial<Record<OperationType, OptionTypes>> = {
+  exists: readTypes,
+  getData: readTypes,
+  getChildren: readTypes,
+  getSubtree: subtreeTypes,
+  getAcl: freshnessTypes,
+  getAllChildrenNumber: freshnessTypes,
+  getEphemerals: freshnessTypes,
+  listQuotas: freshnessTypes,
+  multiRead: freshnessTypes,
+  whoAmI: freshnessTypes,
 };
 const readPartNames = ['getData', 'getChildren', 'exists'];
 const readPartTypes = { type: oneOf(...readPartNames), path: unchecked };
-const partTypes = {
-  ...createTypes,
-  ...versionedTypes,
-  type: oneOf('create', 'delete', 'setData', 'check', 'checkNotExists', ...readPartNames),
-  path: unchecked,
-  data: unchecked,
-  kind: oneOf(...Object.keys(NodeKindNumber)),
-};
-const deletePartTypes = { ...partTypes, expectedMzxid: mzxid };
-const anyPart = { type: unchecked, path: unchecked };
+const anyPart = { type: oneOf('create', 'delete', 'setData', 'check', 'checkNotExists', ...readPartNames), path: unchecked };
 const dataPart = { ...anyPart, data: unchecked, noData: flag };
-/** The fields of each operation that has optional fields. */
+/** The fields of each operation that has more than a path. */
 const fieldsOfPart: Readonly<Record<string, OptionTypes | undefined>> = {
-  create: { ...dataPart, kind: unchecked, sequential: flag, ttlMs: number, acl: list, parents: flag },
+  create: { ...dataPart, kind: oneOf(...Object.keys(NodeKindNumber)), sequential: flag, ttlMs: number, acl: list, parents: flag },
   delete: { ...anyPart, version: int32, subtree: flag, expectedMzxid: mzxid },
   setData: { ...dataPart, version: int32 },
   check: { ...anyPart, version: int32 },
@@ -139,21 +178,16 @@ export function checkDeleteOptions(options: unknown): void {
 }
 
 /**
- * Validates read options. In place of the options object, it also accepts `false` (no watch, as in ZooKeeper) and a number (the index that
- * `Array.map` passes to its callback).
+ * Validates the options with which a request is sent. In place of the options object, it also accepts `false` (no watch, as in ZooKeeper)
+ * and a number (the index that `Array.map` passes to its callback).
  */
-export function checkReadOptions(options: unknown): void {
-  if (options !== false && typeof options !== 'number') checkOptions(options, readTypes);
+export function checkRequestOptions(options: unknown, type: OperationType): void {
+  if (options !== false && typeof options !== 'number') checkOptions(options, typesOfRead[type] ?? abortTypes);
 }
 
-export function checkPart(part: { readonly type: string; readonly kind?: string; readonly ephemeral?: unknown }): void {
-  checkOptions(part, part.type === 'delete' ? deletePartTypes : partTypes);
-  if (part.ephemeral === true && part.kind !== 'ephemeral')
-    throw new TypeError("in an operation of a multi, use kind: 'ephemeral' instead of ephemeral: true");
-  // If a field is left to its default, an unknown field may be a misspelling of it. Otherwise unknown fields are harmless, and allowed.
-  const usesDefault = (part.type === 'create' ? ['kind', 'sequential'] : ['version']).some((field) => !(field in part));
-  const fields = fieldsOfPart[part.type];
-  if (usesDefault && fields !== undefined) checkKnownOptions(part, fields);
+export function checkPart(part: { readonly type: string; readonly ephemeral?: unknown }): void {
+  if (part.ephemeral === true) throw new TypeError("in an operation of a multi, use kind: 'ephemeral' instead of ephemeral: true");
+  checkOptions(part, fieldsOfPart[part.type] ?? anyPart);
 }
 
 export function checkReadParts<Part>(parts: readonly Part[]): readonly Part[] {

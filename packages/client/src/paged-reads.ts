@@ -1,9 +1,9 @@
 import { childrenTokenUpTo } from '@grove/wire';
 import type { GetChildrenOperation, ResultOf } from '@grove/wire';
-import { checkKnownOptions, numberOf } from './argument-checks';
+import { checkOptions, numberOf } from './argument-checks';
 import type { ChildrenOptions, SubtreeOptions } from './client-options';
 import type { OperationOf } from './operations';
-import { checkReadOptions, subtreeTypes } from './option-types';
+import { childrenTypes, subtreeTypes } from './option-types';
 import type { RequestSender } from './request-sender';
 import { childrenPageOf } from './result-mappers';
 import type { ChildrenPage, Subtree, SubtreeZnode } from './results';
@@ -30,8 +30,8 @@ export async function* childrenPages(
   path: string,
   options: ChildrenOptions,
 ): AsyncGenerator<ChildrenPage, void, undefined> {
-  checkReadOptions(options);
-  const { watch, withData = false, createdUpTo, ...otherOptions } = options;
+  checkOptions(options, childrenTypes);
+  const { watch, withData = false, withStat, pageSize, createdUpTo, ...otherOptions } = options;
   let pageToken = typeof createdUpTo === 'number' ? childrenTokenUpTo(createdUpTo) : undefined;
   if (pageToken !== undefined && typeof watch === 'function') throw new TypeError('createdUpTo cannot be combined with watch');
   let isFirst = true;
@@ -40,12 +40,12 @@ export async function* childrenPages(
       type: 'getChildren',
       path,
       watch: isFirst && typeof watch === 'function',
-      pageSize: options.pageSize ?? CHILDREN_PER_PAGE,
+      pageSize: pageSize ?? CHILDREN_PER_PAGE,
       ...(pageToken !== undefined && { pageToken }),
       // When data is requested, also request the Stat. A null Stat is the only way to distinguish an unreadable child from a child with
       // empty data.
       ...(withData && { withData }),
-      ...((withData || options.withStat === true) && { withStat: true }),
+      ...((withData || withStat === true) && { withStat: true }),
     };
     const callOptions = isFirst && watch !== undefined ? { ...otherOptions, watch } : otherOptions;
     const { result, zxid } = await sender.call<'getChildren', Page<'getChildren'>>(operation, path, callOptions, page, 'generator');
@@ -62,7 +62,7 @@ export async function* subtreePages(
   options: SubtreeOptions,
   firstSender = sender,
 ): AsyncGenerator<Subtree, void, undefined> {
-  checkKnownOptions(options, subtreeTypes);
+  checkOptions(options, subtreeTypes);
   const withoutData = !(options.withData ?? true);
   let pageToken: Uint8Array | undefined;
   do {

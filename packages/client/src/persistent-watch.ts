@@ -1,8 +1,8 @@
 import { ErrorCode } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
-import { checkFunction, checkOptions } from './argument-checks';
+import { checkFunction, checkOptions, isObjectLiteral } from './argument-checks';
 import type { AddWatchOptions, WatchHandle } from './client-options';
-import { addWatchTypes } from './option-types';
+import { abortTypes, addWatchTypes } from './option-types';
 import { noOptions, signalOf } from './request-sender';
 import type { RequestSender } from './request-sender';
 import { done } from './result-mappers';
@@ -50,7 +50,8 @@ export async function addPersistentWatch(
     return removal;
   };
   return {
-    remove: (removeOptions) => {
+    remove: async (removeOptions) => {
+      if (isObjectLiteral(removeOptions)) checkOptions(removeOptions, abortTypes);
       const removal = startRemoval();
       return unlessAborted(signalOf(removeOptions).signal, () => removal);
     },

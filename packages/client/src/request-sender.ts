@@ -2,7 +2,7 @@ import { ErrorCode, encodeOperationInto, isWrite } from '@grove/wire';
 import type { Operation, OperationType } from '@grove/wire';
 import type { ReadOptions } from './client-options';
 import type { OperationOf } from './operations';
-import { checkReadOptions } from './option-types';
+import { checkRequestOptions } from './option-types';
 import { AbortableRequest, PromisedRequest } from './promised-request';
 import type { ResponseHook, ResultMapper } from './promised-request';
 import { RequestedWatches } from './requested-watches';
@@ -70,9 +70,9 @@ export class RequestSender {
     const { reject } = settlers;
     try {
       if (typeof (path as unknown) !== 'string') throw new TypeError(`the path must be a string, not ${typeof path}`);
-      if (options !== noOptions) checkReadOptions(options);
       const resolved = typeof operation === 'function' ? operation() : operation;
       const { type } = resolved;
+      if (options !== noOptions) checkRequestOptions(options, type);
       const { watch, signal } = options;
       signal?.throwIfAborted();
       const Request = signal ? AbortableRequest : PromisedRequest;

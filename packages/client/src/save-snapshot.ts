@@ -5,7 +5,7 @@ import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
 import { credentialsWithin } from './credential-deadline';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
-import { clusterIdTypes } from './option-types';
+import { snapshotTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
@@ -41,6 +41,7 @@ const FIRST_MESSAGE_TIMEOUT_FACTOR = 4;
  * @throws {@link GroveError} NOAUTH, CONNECTIONLOSS or MARSHALLINGERROR. Iterating over `chunks` can also throw.
  */
 export async function saveSnapshot(endpoint: string, options: SaveSnapshotOptions = {}): Promise<SavedSnapshot> {
+  checkOptions(options, snapshotTypes);
   const parts = receiveParts(endpoint, options);
   const first = await parts.next();
   if (first.done === true || first.value.type !== 'header') {
@@ -72,7 +73,6 @@ async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
 ): AsyncGenerator<SavedSnapshotPart, void, void> {
-  checkOptions(connection, clusterIdTypes);
   const target = { endpoint, cluster: pinnedCluster(connection.clusterId) };
   const credentials = await credentialsWithin(auth, silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR, signal);
   const channel = openChannel(endpoint, channelCredentials(connection));

@@ -3,7 +3,7 @@ import { unlessAborted } from './abort-listeners';
 import { credentialBytes } from './client-options';
 import type { AbortOptions, Auth, AuthOptions, PasswordSource, TokenSource } from './client-options';
 import type { GrpcTransport } from './grpc-transport';
-import { noOptions, signalOf } from './request-sender';
+import { noOptions } from './request-sender';
 import type { RequestSender } from './request-sender';
 import { GroveError } from './session';
 import type { SessionCore } from './session';
@@ -25,9 +25,9 @@ export class SessionAuth {
 
   add(scheme: string, credential: Auth['credential'], options: AbortOptions): Promise<void> {
     if (typeof credential !== 'function')
-      return this.send({ scheme, credential }, signalOf(options), () => this.remember({ scheme, credential }));
-    if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential }, signalOf(options));
-    if (scheme === 'password' || scheme === 'digest') return this.sendPassword({ scheme, credential }, signalOf(options));
+      return this.send({ scheme, credential }, options, () => this.remember({ scheme, credential }));
+    if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential }, options);
+    if (scheme === 'password' || scheme === 'digest') return this.sendPassword({ scheme, credential }, options);
     const message = 'a credential function is supported only for the schemes bearer, password and digest';
     return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', message));
   }

@@ -5,6 +5,8 @@ import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { credentials as grpcCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { allowsKeyUsage } from '@grove/http2';
+import { checkOptions } from './argument-checks';
+import { tlsTypes } from './option-types';
 import { currentPems } from './tls-options';
 import type { TlsOptions } from './tls-options';
 
@@ -24,6 +26,7 @@ interface LoadedTls {
  * @throws TypeError if only one of the certificate and the key is set, or an Error if they do not match or a file cannot be read.
  */
 export function tlsCredentials(options: TlsOptions): ChannelCredentials {
+  checkOptions(options, tlsTypes);
   const { serverName } = options;
   const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkName(serverName ?? decodeSniName(host), certificate);
   const load = (pems: ReturnType<typeof currentPems>): LoadedTls => ({

@@ -4,7 +4,7 @@ import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } 
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
-import { checkOptions, optionTypes } from './argument-checks';
+import { checkOptions } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
 import { dataOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
@@ -16,7 +16,7 @@ import { asBuffer, connected, methods, openChannel, statusDetailsOf, toGroveErro
 import type { CallTarget } from './grpc-channel';
 import { confirmLevel } from './membership';
 import { multiOperation } from './operations';
-import { chroot as chrootType, clientName as clientNameType, clusterIdTypes } from './option-types';
+import { writeOnceTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { unlessSilent } from './silence-probe';
@@ -100,7 +100,7 @@ export async function writeOnce(
   operation: UnaryWriteInput,
   options: WriteOnceOptions = {},
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
-  checkOptions(options, { ...clusterIdTypes, chroot: chrootType, clientName: clientNameType, requestId: optionTypes.bytes });
+  checkOptions(options, writeOnceTypes);
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
   const { signal, clientName } = options;
   const { endpoints: addresses, chroot } = splitEndpoints(endpoints, options.chroot);

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
-import { checkFunction, checkKnownOptions } from './argument-checks';
+import { checkFunction, checkOptions } from './argument-checks';
 import type { ClientPutOptions, ReadOptions, UpdateOptions } from './client-options';
 import { bytesOf } from './data';
 import type { DataInput } from './data';
@@ -31,7 +31,7 @@ export async function update(
   options: UpdateOptions,
 ): Promise<UpdateResult> {
   checkFunction(change, 'the update function');
-  checkKnownOptions(options, updateTypes);
+  checkOptions(options, updateTypes);
   sender.checkWrite(path);
   const { signal } = options;
   for (let conflicts = 0; ; conflicts++) {

@@ -9,6 +9,7 @@ import { leadingTerm } from './replica-status';
 import { StartError } from './start-error';
 import { TemporaryDirectory } from './temporary-directory';
 
+const optionNames: readonly string[] = ['replicas', 'dataDir', 'zooKeeper', 'settings', 'log', 'startTimeoutMs'] satisfies (keyof ClusterOptions)[];
 const replicasDefault = 3;
 const startTimeoutMsDefault = 30_000;
 /**
@@ -21,6 +22,8 @@ const leaderPollMs = 10;
 
 /** Starts a cluster of real replica processes on free local ports. Resolves when all replicas serve clients. */
 export async function startCluster(options: ClusterOptions = {}): Promise<LocalCluster> {
+  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
+  if (unknown !== undefined) throw new TypeError(`unknown option ${unknown}; use ${optionNames.join(', ')}`);
   const dataDir = options.dataDir === undefined ? null : resolve(options.dataDir);
   const existing = dataDir === null ? null : readClusterLayout(dataDir);
   const replicas = options.replicas ?? existing?.replicas ?? replicasDefault;

@@ -15,7 +15,7 @@ import { hasCode } from './errors';
 import { Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
-import { Deadline, nextChange, untilConfirmed, whileAlive } from './waiting';
+import { Deadline, nextChange, untilConfirmed, whileAlive, waitOptionsOf, waitTypes } from './waiting';
 import type { WaitOptions, WaitProgress } from './waiting';
 import { afterThrottling, checkedPath, createWithParents, nameOf, remove } from './znodes';
 
@@ -30,6 +30,8 @@ export interface HoldOptions extends WaitOptions {
   readonly naming?: 'curator' | 'kazoo';
 }
 
+export const holdTypes = { ...waitTypes, data: optionTypes.unchecked, naming: optionTypes.unchecked };
+
 /**
  * Joins the queue under `path` and waits until the lock is granted. Locks, semaphores and elections all use this function. It creates an
  * ephemeral sequential lock node and watches the preceding node, so that a release wakes only one waiter. If the session ends, the caller
@@ -43,10 +45,9 @@ export async function acquire(
   progress?: WaitProgress,
 ): Promise<Hold> {
   checkedPath(path);
-  const deadline = new Deadline(path, options, sessions.draining, progress);
+  checkOptions(options, holdTypes);
+  const deadline = new Deadline(path, waitOptionsOf(options), sessions.draining, progress);
   try {
-    // If a misspelling of `naming` were ignored, kazoo would not wait for the lock.
-    checkOptions(options, { naming: optionTypes.unchecked });
     const naming = options.naming ?? 'curator';
     const data = options.data ?? null;
     if (!['curator', 'kazoo'].includes(naming)) throw new TypeError(`naming must be 'curator' or 'kazoo', not ${JSON.stringify(naming)}`);

@@ -1,3 +1,4 @@
+import { isObjectLiteral } from '@grove/client';
 import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 
@@ -18,10 +19,9 @@ export async function boundedCall<T>(path: string, options: WaitOptions, call: (
 /** Waits for work that has already started and that continues after a timeout or abort. */
 export function boundedWait(path: string, options: WaitOptions | undefined, started: Promise<void>): Promise<void> {
   // Such methods are often passed as callbacks, so ignore an argument that is not an options object.
-  const { signal, timeoutMs } = options ?? {};
-  if (signal === undefined && timeoutMs === undefined) return started;
+  if (!isObjectLiteral(options)) return started;
   started.catch(() => undefined);
-  return boundedCall(path, options ?? {}, () => started);
+  return boundedCall(path, options, () => started);
 }
 
 /** Starts a long-lived recipe and waits until it is ready. If the call times out or is aborted first, `stop` runs in the background. */

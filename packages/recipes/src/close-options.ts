@@ -1,4 +1,4 @@
-import { checkOptions, optionTypes } from '@grove/client';
+import { checkOptions, isObjectLiteral, optionTypes } from '@grove/client';
 
 /** Options for {@link Recipes.close}. */
 export interface RecipesCloseOptions {
@@ -11,9 +11,9 @@ export interface RecipesCloseOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Validates the options. Any value other than an object counts as no options, because `close` is often passed as an event listener. */
+/** Validates the options. Any value other than an object literal counts as no options, because `close` is often passed as an event listener. */
 export function checkedCloseOptions(options: unknown): RecipesCloseOptions {
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) return {};
+  if (!isObjectLiteral(options)) return {};
   checkOptions(options, { waitForHoldersMs: optionTypes.number, signal: optionTypes.signal });
   const { waitForHoldersMs = 0 } = options as RecipesCloseOptions;
   if (waitForHoldersMs < 0) throw new RangeError(`waitForHoldersMs must be a non-negative number, not ${waitForHoldersMs}`);

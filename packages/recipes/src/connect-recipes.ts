@@ -15,7 +15,6 @@ export interface RecipesOptions extends ConnectOptions {
  * @throws {@link GroveError} CONNECTIONLOSS, AUTHFAILED or WRONGCLUSTER, as for {@link connect}.
  */
 export async function connectRecipes(options: RecipesOptions): Promise<Recipes> {
-  if ('naming' in options) throw new TypeError('naming is an option of each lock and election, not of connectRecipes');
   const { acl, ...clientOptions } = options;
   const first = await connect(clientOptions);
   const ports: SessionsPorts = {

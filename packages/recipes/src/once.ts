@@ -1,5 +1,5 @@
-import { ErrorCode, checkFunction } from '@grove/client';
-import { acquire } from './acquire';
+import { ErrorCode, checkFunction, checkOptions } from '@grove/client';
+import { acquire, holdTypes } from './acquire';
 import type { HoldOptions } from './acquire';
 import { textOf } from './cached-znodes';
 import { exclusiveLock } from './lock-types';
@@ -7,7 +7,7 @@ import { endsSession, hasCode } from './errors';
 import { withHold } from './hold';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
-import { Deadline, abortable } from './waiting';
+import { Deadline, abortable, waitOptionsOf } from './waiting';
 import { checkedPath } from './znodes';
 
 /** The name of the child znode that stores the result as JSON. */
@@ -20,8 +20,9 @@ const DONE = 'done';
 export async function once<T>(sessions: Sessions, path: string, work: (hold: Hold) => Promise<T> | T, options: HoldOptions): Promise<T> {
   checkFunction(work, 'the work argument');
   checkedPath(path);
+  checkOptions(options, holdTypes);
   // A single deadline covers both the first read of the result and the wait for the lock.
-  const deadline = new Deadline(path, options);
+  const deadline = new Deadline(path, waitOptionsOf(options));
   let acquired: Hold;
   try {
     const known = await abortable(deadline.signal, resultInAnySession(sessions, path, deadline.signal));

@@ -19,7 +19,7 @@ import type { PutOptions, TakeOptions } from './queue-options';
 import { backoffMs, claimOrder, remainingBackoffMs } from './queue-retries';
 import type { AttemptRecord } from './queue-retries';
 import type { Sessions } from './sessions';
-import { whileAlive } from './waiting';
+import { whileAlive, waitOptionsOf } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath, createWithParents, remove } from './znodes';
 
@@ -112,7 +112,7 @@ export class Queue {
     const { priority = 100, delayMs = 0 } = options;
     const prefix = entryPrefix(priority);
     const path = delayMs === 0 ? `${this.entries}/${prefix}` : `${this.delayed}/${prefix}${Math.ceil(delayMs)}ms-`;
-    const added = this.run(options, async (call) => {
+    const added = this.run(waitOptionsOf(options), async (call) => {
       const client = await call.wait(this.sessions.writer(this.path));
       await call.wait(ensureDirectories(this.sessions, client.unordered, this.path));
       await call.wait(createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
@@ -156,7 +156,7 @@ export class Queue {
       await call.waitAfterWork(client, hold.path, completed);
       return result;
     };
-    return this.run(options, takeOne, this.sessions.draining);
+    return this.run(waitOptionsOf(options), takeOne, this.sessions.draining);
   }
 
   private async run<T>(options: WaitOptions, body: (call: QueueCall) => Promise<T>, closing = this.sessions.closed): Promise<T> {

@@ -23,7 +23,12 @@ export interface WaitOptions {
 }
 
 /** Validators for WaitOptions. `timeoutMs` has no validator here, because its range is checked separately. */
-const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
+export const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
+
+/** Returns the part of a call's options that a Deadline accepts. */
+export function waitOptionsOf({ timeoutMs, signal }: WaitOptions): WaitOptions {
+  return { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal !== undefined && { signal }) };
+}
 
 /** Records whether a call has begun to wait for other clients. From then on, a refusal is temporary rather than a mistake in the setup. */
 export interface WaitProgress {

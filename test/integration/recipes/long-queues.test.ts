@@ -37,7 +37,7 @@ test('createdUpTo lists the children up to a zxid, newest first, even if the chi
   expect(await upTo(created[3]?.stat.czxid)).toEqual(['2', '1', '0']);
   expect(await upTo(0)).toEqual([]);
   await expect(upTo(-1)).rejects.toThrow('createdUpTo must be a zxid');
-  await expect(client.getChildren('/aged', { createdUpTo: 5 } as object)).rejects.toThrow('does not support createdUpTo');
+  await expect(client.getChildren('/aged', { createdUpTo: 5 } as object)).rejects.toThrow('unknown option createdUpTo');
   await expect(client.children('/aged', { createdUpTo: 5, watch: () => undefined }).next()).rejects.toThrow('cannot be combined');
 });
 

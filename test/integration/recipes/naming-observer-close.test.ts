@@ -22,9 +22,9 @@ afterAll(async () => {
 
 test('a wrong or misspelled naming is rejected before anything is created, as is a semaphore with that of kazoo', async () => {
   await expect(grove.lock('/wrong', { naming: 'Kazoo' } as unknown as HoldOptions)).rejects.toThrow("must be 'curator' or 'kazoo'");
-  await expect(grove.lock('/wrong', { nameing: 'kazoo' } as HoldOptions)).rejects.toThrow('did you mean naming');
+  await expect(grove.lock('/wrong', { nameing: 'kazoo' } as HoldOptions)).rejects.toThrow('unknown option nameing');
   await expect(grove.semaphore('/wrong', 2, { naming: 'kazoo' })).rejects.toThrow("kazoo's Semaphore");
-  await expect(connectRecipes({ endpoints, ...{ naming: 'kazoo' } })).rejects.toThrow('an option of each lock');
+  await expect(connectRecipes({ endpoints, ...{ naming: 'kazoo' } })).rejects.toThrow('unknown option naming');
   expect(await grove.client.exists('/wrong')).toBeNull();
 });
 

@@ -24,7 +24,7 @@ const work = (): void => undefined;
 test.each<[string, () => unknown, string]>([
   ['lock with a promise as work', () => grove.lock('/bad', Promise.resolve() as never), 'options must be an object'],
   ['lock with a number as options', () => grove.lock('/bad', work, 5 as never), 'options must be an object'],
-  ['lock with a misspelled option', () => grove.lock('/bad', work, { timeout: 5 } as never), 'did you mean timeoutMs'],
+  ['lock with a misspelled option', () => grove.lock('/bad', work, { timeout: 5 } as never), 'unknown option timeout'],
   ['lock with an AbortController', () => grove.lock('/bad', work, { signal: new AbortController() as never }), 'signal must be'],
   ['elect with swapped arguments', () => grove.elect('/bad', {} as never, work as never), 'must be a function'],
   ['once with swapped arguments', () => grove.once('/bad', {} as never, work as never), 'must be a function'],

@@ -12,15 +12,16 @@ import {
   encodeRestoreRequest,
 } from '@grove/wire';
 import type { HistoryInfo, HistoryRange, RestoreStep, Stat } from '@grove/wire';
-import { checkKnownOptions } from '../argument-checks';
+import { checkOptions } from '../argument-checks';
 import { authenticatedCall } from '../authenticated-call';
 import type { AbortOptions } from '../client-options';
 import { GroveError } from '../session';
 import type { MembershipOptions } from '../membership';
+import { abortTypes } from '../option-types';
 import { FailoverChangeList } from './change-list';
 import { HISTORY_SERVICE } from './history-calls';
 import type { HistoryCalls } from './history-calls';
-import { abortTypes, changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
+import { changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
 import { checkRestoreOptions, pastChildrenTypes, pastSubtreeTypes } from './history-options';
 import type { ChangesOptions, DiffOptions, HistoryMoment, PastChildrenOptions } from './history-options';
 import type { PastSubtreeOptions, RestoreOptions } from './history-options';
@@ -34,7 +35,7 @@ import type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, P
  * that are still pending. Each replica has its own history, so a call tries all endpoints. While none is available, it retries for
  * `giveUpAfterMs`, or 30 s if that is not set. Besides the errors listed for each method, a call can fail with COMPACTED (no reachable
  * replica retains the moment), UNIMPLEMENTED (history is disabled), BADARGUMENTS (the moment is in the future), LISTTOOLONG (the subtree
- * is too large for one query), THROTTLEDOP or CONNECTIONLOSS. An unknown option is a TypeError.
+ * is too large for one query), THROTTLEDOP or CONNECTIONLOSS.
  */
 export class GroveHistory {
   /** @internal */
@@ -45,7 +46,7 @@ export class GroveHistory {
    * `mayHideZnodes`, and `destination` its copy for `liftedDenials`.
    */
   async info(options: AbortOptions = {}, path?: string, destination?: string): Promise<HistoryInfo> {
-    checkKnownOptions(options, abortTypes);
+    checkOptions(options, abortTypes);
     for (const each of [path, destination]) if (each !== undefined) checkPathType(each);
     const toServer = (each?: string): string => (each === undefined ? '' : this.calls.toServer(each));
     const [info] = await this.calls.all({
@@ -65,7 +66,7 @@ export class GroveHistory {
    */
   changes(path: string, options: ChangesOptions = {}): ChangeList {
     checkPathType(path);
-    checkKnownOptions(options, changesTypes);
+    checkOptions(options, changesTypes);
     const request = {
       path,
       recursive: options.recursive ?? false,
@@ -84,7 +85,7 @@ export class GroveHistory {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   async getData(path: string, at: HistoryMoment, options: AbortOptions = {}): Promise<PastData> {
-    checkKnownOptions(options, abortTypes);
+    checkOptions(options, abortTypes);
     const subtree = await this.readAt(path, at, 0, options);
     return Object.assign(rootOf(path, subtree), { at: subtree.at });
   }
@@ -94,7 +95,7 @@ export class GroveHistory {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   async getChildren(path: string, at: HistoryMoment, options: PastChildrenOptions = {}): Promise<PastChildren> {
-    checkKnownOptions(options, pastChildrenTypes);
+    checkOptions(options, pastChildrenTypes);
     const subtree = await this.readAt(path, at, 1, { ...options, withData: options.withData ?? false });
     const nodes = subtree.nodes.slice(1);
     const children = nodes.map((child) => child.path.slice(child.path.lastIndexOf('/') + 1));
@@ -106,7 +107,7 @@ export class GroveHistory {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   async subtree(path: string, at: HistoryMoment, options: PastSubtreeOptions = {}): Promise<PastSubtree> {
-    checkKnownOptions(options, pastSubtreeTypes);
+    checkOptions(options, pastSubtreeTypes);
     const depth = options.maxDepth ?? 0;
     return this.readAt(path, at, depth === 0 ? -1 : depth, options);
   }
@@ -114,7 +115,7 @@ export class GroveHistory {
   /** Returns the znodes of a subtree that differ between the moment `from` and now, or `to`. The path need not exist at either. */
   async diff(path: string, from: HistoryMoment, options: DiffOptions = {}): Promise<DiffResult> {
     checkPathType(path);
-    checkKnownOptions(options, diffTypes);
+    checkOptions(options, diffTypes);
     const withData = options.withData ?? true;
     const to = optionalMomentOf(options.to);
     const request = {
@@ -201,7 +202,7 @@ export class GroveHistory {
    * A client with a chroot is refused with BADARGUMENTS.
    */
   async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
-    checkKnownOptions(options, abortTypes);
+    checkOptions(options, abortTypes);
     if (this.calls.hasChroot)
       throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a purge deletes the history of the whole tree; use a client without a chroot');
     const [response] = await this.calls.all({

@@ -1,5 +1,5 @@
 import type { Moment, RestoreStep } from '@grove/wire';
-import { checkKnownOptions, isDate, optionTypes } from '../argument-checks';
+import { checkOptions, isDate, optionTypes } from '../argument-checks';
 import type { OptionType } from '../argument-checks';
 import type { AbortOptions } from '../client-options';
 
@@ -85,7 +85,6 @@ const moment: OptionType = {
   accepts: (value) => zxid.accepts(value) || (isDate(value) && Number(value) >= 0),
 };
 
-export const abortTypes: TypesOf<AbortOptions> = { signal };
 export const changesTypes: TypesOf<ChangesOptions> = {
   recursive: flag,
   since: moment,
@@ -111,7 +110,7 @@ const restoreTypes: TypesOf<RestoreOptions> = {
 
 /** Elsewhere, null counts as absent. Here, that would turn a dry run into a write, or drop the protection of a preview. */
 export function checkRestoreOptions(options: RestoreOptions): void {
-  checkKnownOptions(options, restoreTypes);
+  checkOptions(options, restoreTypes);
   for (const key of ['dryRun', 'previewedZxid'] as const) {
     if ((options[key] as unknown) === null) throw new TypeError(`${key} must be ${restoreTypes[key].expected}, not null`);
   }
