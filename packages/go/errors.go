@@ -73,6 +73,8 @@ const (
 	// ErrLockExpired means that a write was not applied, because a lock that the client held when the write began is lost.
 	// The error also matches [ErrLockLost].
 	ErrLockExpired = Code(pb.ErrorCode_ERROR_CODE_LOCKEXPIRED)
+	// ErrIncomplete means that [History.Restore] could not restore every znode.
+	ErrIncomplete = Code(pb.ErrorCode_ERROR_CODE_INCOMPLETE)
 )
 
 // Errors that only the client reports.

@@ -175,11 +175,14 @@ type RestoreOptions struct {
 	DeleteNewer bool
 	// PreviewedZxid is the Range.Last.Zxid of a dry run. Znodes that have changed since then are kept.
 	PreviewedZxid int64
+	// AllowPartial returns no error if znodes stay unrestored or may be hidden. Then check [RestoreResult.Unrestored].
+	AllowPartial bool
 }
 
 // Restore recreates the znodes of a subtree that were deleted since a moment, with their ACLs and sequence counters.
 //
-// A znode that cannot be restored is not an error, so check [RestoreResult.Unrestored]. A restore is not atomic. After
+// It fails with [ErrIncomplete] if a znode has changed since the moment or cannot be written, after restoring the others,
+// or before any write if the access policy can hide a part of the subtree. A restore is not atomic. After
 // an error, the result has the steps that were reported, and repeating the call continues the work. It fails with
 // [ErrNoNode] if the path exists neither at the moment nor now.
 func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreOptions) (result RestoreResult, err error) {
@@ -201,7 +204,7 @@ func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreO
 		call.LockSessionId = condition.sessionID
 		rpc, err := service.Restore(ctx, &pb.RestoreRequest{
 			Path: h.client.root.absolute(path), At: at.moment, DryRun: o.DryRun, Overwrite: o.Overwrite, DeleteNewer: o.DeleteNewer,
-			PreviewedZxid: o.PreviewedZxid, Call: call,
+			PreviewedZxid: o.PreviewedZxid, AllowPartial: o.AllowPartial, Call: call,
 		})
 		if err != nil {
 			return err

@@ -73,6 +73,8 @@ func (h History) write(ctx context.Context, path string, hasResponded func() boo
 		if err != nil {
 			code := decodeError(err, "", path).Code
 			mayHaveApplied = mayHaveApplied || hasResponded() || code == ErrTLS || (code.isTransient() && code != ErrThrottled)
+			// An incomplete restore was not interrupted, so its outcome is known.
+			mayHaveApplied = mayHaveApplied && code != ErrIncomplete
 		}
 		return err
 	})

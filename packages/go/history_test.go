@@ -54,7 +54,12 @@ func TestRestoreBringsBackCountersAndReportsChangedZnodes(t *testing.T) {
 	then := grove.AtZxid(client.Zxid())
 	expect(t, client.Delete(ctx, root+"/queue"), nil)
 	must(client.Set(ctx, root, []byte("changed")))
-	result := must(client.History().Restore(ctx, root, then, grove.RestoreOptions{}))
+	result, err := client.History().Restore(ctx, root, then, grove.RestoreOptions{})
+	expect(t, err, grove.ErrIncomplete)
+	if errors.Is(err, grove.ErrOutcomeUnknown) {
+		t.Fatalf("got %v", err)
+	}
+	must(client.History().Restore(ctx, root, then, grove.RestoreOptions{AllowPartial: true}))
 	if want := []grove.RestoreStep{{Path: root, Action: grove.RestoreKeepChanged, Reason: "data differs"}}; !slices.Equal(result.Unrestored(), want) {
 		t.Fatalf("got %+v", result)
 	}

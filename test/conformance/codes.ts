@@ -59,6 +59,7 @@ export const codes = {
   WRONGCLUSTER: [-1006, Grpc.FAILED_PRECONDITION],
   LOCKEXPIRED: [-1007, Grpc.FAILED_PRECONDITION],
   READOVERTAKEN: [-1008, Grpc.FAILED_PRECONDITION],
+  INCOMPLETE: [-1009, Grpc.FAILED_PRECONDITION],
 } as const satisfies Record<string, readonly [number, number]>;
 
 export type Code = keyof typeof codes;

@@ -111,6 +111,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [reason: string, of: 
   WRONGCLUSTER: [['rejects a whole call before its operation is read; cluster-id.test.ts covers that', () => true]],
   LOCKEXPIRED: [["fails any write before it is executed; the engine's request-ids.test.ts covers that", () => true]],
   READOVERTAKEN: [['returned only for a read that is resent after a reconnect; overtaken-reads.test.ts covers that', () => true]],
+  INCOMPLETE: [['returned only by a restore; history-service.test.ts covers that', () => true]],
   REQUESTTIMEOUT: [['reserved for ZooKeeper compatibility', () => true]],
   NEWCONFIGNOQUORUM: [['returned only by membership changes', () => true]],
   RECONFIGINPROGRESS: [['returned only by membership changes', () => true]],

@@ -4,11 +4,11 @@ import type { Tree } from '@grove/tree';
 /** The root, /zookeeper, /zookeeper/config and /zookeeper/quota. */
 const BUILT_IN_ZNODES = 4;
 
-/** Returns a warning if a state of this size has only the built-in znodes, and otherwise null. */
-export function emptyStateWarning(znodes: number): string | null {
+/** Explains that a state of this size has only the built-in znodes, or returns null. */
+export function whyEmpty(znodes: number): string | null {
   return znodes > BUILT_IN_ZNODES
     ? null
-    : 'warning: the backup is empty: the cluster had only the built-in znodes. If it was bootstrapped by mistake after a loss of data, use an earlier backup or timeline. If it was awaiting a migration, the data is in ZooKeeper';
+    : 'the backup is empty: the cluster had only the built-in znodes. If it was bootstrapped by mistake after a loss of data, use an earlier backup or timeline. If it was awaiting a migration, the data is in ZooKeeper';
 }
 
 /** Returns true if `whyOutdated` would give a reason for the snapshot that begins with this chunk. */

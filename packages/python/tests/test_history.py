@@ -65,7 +65,9 @@ def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client
     zxid = client.advance_sequence("/undo/queue", 41).zxid
     client.delete("/undo/queue")
     client.put("/undo", "changed")
-    result = client.history.restore("/undo", zxid)
+    with pytest.raises(grovekeeper.IncompleteError, match="data differs"):
+        client.history.restore("/undo", zxid)
+    result = client.history.restore("/undo", zxid, allow_partial=True)
     assert [(step.path, step.action) for step in result.unrestored] == [("/undo", "keep_changed")]
     assert client.create("/undo/queue/n-", sequential=True).path == "/undo/queue/n-0000000041"
     assert client.history.restore("/undo", zxid, overwrite=True, delete_newer=True).unrestored == []

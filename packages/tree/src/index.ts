@@ -31,3 +31,4 @@ export { importedSecretHash } from './state/imported-secret';
 export { storedAcl, whyNotImportable } from './imports/importable';
 export * from './past';
 export { CREATIONS_MAX } from './operations/new-cluster';
+export { LOST_NUMBERS, skipForAge } from './operations/sequence-skip';

@@ -98,7 +98,7 @@ exports.omittedIfZero = [
   ...['Member.observer', 'Member.replaced', 'ChangeMembersResponse.dryRun'],
   ...fieldsOf('ChangeMembersRequest', 'featureLevel', 'observing', 'promoting', 'replacing'),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
-  ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies'],
+  ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies', 'RestoreRequest.allowPartial'],
   ...['SessionDetails.clientName', 'SessionDetails.identities', 'TrafficShare.clientName'],
   ...['GetHistoryInfoRequest.path', 'ImportStateRequest.lastSourceZxid'],
   ...fieldsOf('CreateRequest', 'ttlMs', 'acl', 'parents', 'noData'),

@@ -86,6 +86,7 @@ export type { AddWatchOperation, SetWatchesOperation, WatchMode, WatcherType } f
 export * from './maintenance/terminate-session';
 export * from './maintenance/import-state';
 export type * from './history/history-types';
+export { UnrestoredSteps } from './history/unrestored-steps';
 export * from './history/history-requests';
 export * from './history/history-responses';
 export * from './history/peer-missed-events';

@@ -3,8 +3,8 @@ import { ErrorCode, type ErrorName } from '@grove/wire';
 /** ZooKeeper's SYSTEMERROR code, which Grove's own operations never return. */
 export const SYSTEM_ERROR = -1;
 
-/** The errors that can reach a ZooKeeper client. Its protocol has no cluster IDs, lock sessions or resent reads. */
-type MappedError = Exclude<ErrorName, 'WRONGCLUSTER' | 'LOCKEXPIRED' | 'READOVERTAKEN'>;
+/** The errors that can reach a ZooKeeper client. Its protocol has no cluster IDs, lock sessions, resent reads or restores. */
+type MappedError = Exclude<ErrorName, 'WRONGCLUSTER' | 'LOCKEXPIRED' | 'READOVERTAKEN' | 'INCOMPLETE'>;
 
 /**
  * Maps Grove's error codes to codes that ZooKeeper clients understand. Older clients do not know all of ZooKeeper's codes. On an unknown

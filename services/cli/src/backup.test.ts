@@ -346,16 +346,15 @@ describe('grove backup restore', () => {
     const forced = await backup(['restore', file, '/app', '--force']);
     expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('/app/config: it is ephemeral') as string });
     expect([saved('/app')['data'], saved('/app/config')['data']]).toEqual(['mine', 'alive']);
-    expect((await backup(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is skipped');
+    expect((await backup(['restore', file, '/app', '--missing-only'])).code).toBe(1);
     await client.close();
   });
 
-  test('--missing-only skips a subtree if an ephemeral znode exists at its path', async () => {
+  test('--missing-only fails if an ephemeral znode exists at its path', async () => {
     const client = await fixture.connect();
     await client.create('/app', 'alive', { ephemeral: true });
     const completed = await backup(['restore', file, '/app', '--missing-only']);
-    expect(completed.code).toBe(0);
-    expect(completed.err).toContain('/app is skipped');
+    expect(completed).toMatchObject({ code: 1, err: expect.stringContaining('/app: it is ephemeral') as string });
     expect(fixture.server.znodes.has('/app/config')).toBe(false);
     await client.close();
   });

@@ -72,17 +72,18 @@ describe('log', () => {
     expect((await cli.run(['log', '/a', '-n', '1'])).err).toContain('there are more');
     serve([fakeChange(5), fakeChange(4)]);
     const { code, out, err } = await cli.run(['log', '/a', '--since', '1', '--json']);
-    expect([code, err]).toEqual([0, expect.stringContaining('older changes are missing')]);
+    expect([code, err]).toEqual([1, expect.stringContaining('older changes are missing')]);
     expect(JSON.parse(out)).toMatchObject({ changes: [{ zxid: 5, after: { data: 'v5' } }, { zxid: 4 }], truncated: true, hasMore: false });
   });
 
-  test('says that changes are omitted if the caller may not read the znode', async () => {
+  test('requires --skip-hidden if the caller may not read the znode', async () => {
     const client = await cli.connect();
     await client.create('/private', '', { acl: [{ rights: 31, identity: { scheme: 'digest', id: 'ann:hash' } }] });
     await client.close();
     serve([]);
     const { code, err } = await cli.run(['log', '-r', '/private']);
-    expect([code, err]).toEqual([0, expect.stringContaining('permission denied: you may not read /private')]);
+    expect([code, err]).toEqual([1, expect.stringContaining('you may not read /private')]);
+    expect((await cli.run(['log', '-r', '/private', '--skip-hidden'])).code).toBe(0);
     expect((await cli.run(['log', '-r', '/deleted'])).err).toContain('no permission to read are omitted');
   });
 

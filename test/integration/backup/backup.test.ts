@@ -41,13 +41,26 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     expect((await snapshot('verify', file)).code).toBe(0);
     expect((await openBackup(file)).header.members).toHaveLength(3);
 
+    for (let n = 0; n < 20; n++) await client.create('/app/queue/job-', '', { sequential: true });
     await client.delete('/app', { subtree: true });
     expect(await snapshot('restore', file, '/app')).toMatchObject({ code: 0, out: 'restored /app\n' });
     expect(await contentsOf(client, '/app')).toEqual(before);
     expect((await client.getAcl('/app/secret')).acl).toEqual(bob);
-    // Five sequential znodes were created and three of them deleted. Their numbers must not be reused.
-    expect((await client.create('/app/queue/job-', '', { sequential: true })).path).toMatch(/job-000000000[5-9]$/);
-    expect((await client.create('/app/emptied/job-', '', { sequential: true })).path).toBe('/app/emptied/job-0000000002');
+    const nextNumber = async (parent: string): Promise<number> =>
+      Number((await client.create(`${parent}/job-`, '', { sequential: true })).path.slice(-10));
+    // The numbers that were issued after the backup must not be reused.
+    for (const parent of ['/app/queue', '/app/emptied']) expect(await nextNumber(parent)).toBeGreaterThan(1_000_000);
+    // A client has recreated this parent, so its counter starts at 0.
+    await client.delete('/app/queue', { subtree: true });
+    await client.create('/app/queue', '');
+    expect((await snapshot('restore', file, '/app', '--missing-only')).code).toBe(0);
+    const next = await nextNumber('/app/queue');
+    expect(next).toBeGreaterThan(1_000_000);
+    expect((await snapshot('restore', file, '/app', '--missing-only')).code).toBe(0);
+    expect(await nextNumber('/app/queue')).toBe(next + 1);
+    await client.delete('/app/emptied', { subtree: true });
+    expect((await snapshot('restore', file, '/app/emptied', '--keep-sequences')).code).toBe(0);
+    expect(await nextNumber('/app/emptied')).toBe(2);
     await load.stop();
 
     await client.delete('/app/secret');

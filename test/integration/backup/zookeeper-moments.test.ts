@@ -105,7 +105,8 @@ describe('after a return', () => {
     expect(await grove('backup', 'drill', url)).toEqual(REFUSED);
     const { err } = await grove('backup', 'inspect', url);
     await expectValue(/pass --at (\d+)/.exec(err)?.[1] ?? '', 'on Grove');
-    expect(await grove('backup', 'verify', url)).toMatchObject({ code: 0, err: REFUSED.err });
+    expect(await grove('backup', 'verify', url)).toMatchObject({ code: 1, err: REFUSED.err });
+    expect((await grove('backup', 'verify', url, '--allow-outdated')).code).toBe(0);
   });
 
   test('a scheduled backup fails, and keeps the usable one', async () => {
@@ -119,11 +120,11 @@ describe('after a return', () => {
     expect((await grove('backup', 'inspect', file, '/app', '--data')).out).toBe('on Grove');
   });
 
-  test('a backup from before the first write is reported as empty', async () => {
-    const warned = { code: 0, err: expect.stringContaining('the backup is empty') as string };
-    expect(emptySave).toMatchObject(warned);
-    for (const command of ['drill', 'verify', 'inspect'])
-      expect(await grove('--hints', 'backup', command, join(directory, 'empty.backup'))).toMatchObject(warned);
+  test('a backup from before the first write fails a drill', async () => {
+    expect(emptySave.code).toBe(0);
+    const drill = ['backup', 'drill', join(directory, 'empty.backup')];
+    expect(await grove(...drill)).toMatchObject({ code: 1, err: expect.stringContaining('the backup is empty') as string });
+    expect((await grove(...drill, '--allow-empty')).code).toBe(0);
     expect((await grove('backup', 'inspect', join(directory, 'empty.backup'))).out).not.toContain('1970-');
   });
 
@@ -132,7 +133,8 @@ describe('after a return', () => {
     expect(await grove('backup', 'save', file)).toEqual(REFUSED);
     expect(await grove('backup', 'inspect', file, '/app')).toEqual(REFUSED);
     expect(await grove('backup', 'drill', file)).toEqual(REFUSED);
-    expect(await grove('backup', 'verify', file)).toMatchObject({ code: 0, err: REFUSED.err });
+    expect(await grove('backup', 'verify', file)).toMatchObject({ code: 1, err: REFUSED.err });
+    expect((await grove('backup', 'verify', file, '--allow-outdated')).code).toBe(0);
   });
 });
 

@@ -94,7 +94,7 @@ const TABLE: readonly (readonly [string, keyof typeof DESTINATIONS, number, stri
   ['backup restore BACKUP ROOT', 'partial', 1, 'r'],
   ['backup restore BACKUP ROOT --missing-only', 'otherData', 0, 'r a=old b=b', saved(1, 0, 2)],
   ['backup restore BACKUP ROOT --missing-only', 'ttl', 0, 'r a=old b=b', saved(1, 0, 2)],
-  ['backup restore BACKUP ROOT --missing-only', 'ephemeral', 0, 'r a=old b=b', saved(1, 0, 2)],
+  ['backup restore BACKUP ROOT --missing-only', 'ephemeral', 1, 'r a=old b=b'],
   ['backup restore BACKUP ROOT --force', 'otherData', 0, COPIED, saved(1, 1, 1)],
   ['backup restore BACKUP ROOT --force', 'otherAcl', 0, COPIED, saved(1, 1, 1)],
   ['backup restore BACKUP ROOT --force', 'ttl', 1, 'r a=old'],

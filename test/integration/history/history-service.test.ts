@@ -155,21 +155,22 @@ describe('permissions', () => {
     }
     const restored = await grove(cluster.endpoints(), '--auth', 'password:ann:password', 'restore', '/unrestricted', '--at', at, '--json');
     expect(restored).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
-    expect(JSON.parse(restored.out)).not.toHaveProperty('mayBeIncomplete');
   });
 
-  test('a restore by a restricted user warns, and fails only if it recreates a parent without its hidden children', async () => {
+  test('a restore by a restricted user needs --skip-hidden, and still fails if it recreates a parent without its hidden children', async () => {
     const { zxid } = await admin.create('/policy/shown', '');
-    const restore = (...auth: readonly string[]): Promise<CommandResult> =>
-      grove(cluster.endpoints(), ...auth, 'restore', '/policy', '--at', String(zxid), '--yes', '--json');
+    const restore = (...options: readonly string[]): Promise<CommandResult> =>
+      grove(cluster.endpoints(), 'restore', '/policy', '--at', String(zxid), '--yes', '--json', ...options);
     const ann = ['--auth', 'password:ann:password'];
     for (const name of ['shown', 'hidden']) await admin.delete(`/policy/${name}`);
-    const warned = await restore(...ann);
-    expect(warned).toMatchObject({ code: 0, err: expect.stringContaining('warning: the restore may be incomplete') as string });
-    expect(JSON.parse(warned.out)).toMatchObject({ mayBeIncomplete: true, counts: { create: 1 } });
+    expect(await restore(...ann)).toMatchObject({ code: 1, err: expect.stringContaining('--skip-hidden') as string });
+    await using restricted = await connect({ endpoints: cluster.endpoints(), auth: [{ scheme: 'password', credential: 'ann:password' }] });
+    await expect(restricted.history.restore('/policy', zxid)).rejects.toThrow(/^INCOMPLETE: .*nothing was changed/);
+    const skipped = await restore(...ann, '--skip-hidden') ;
+    expect([skipped.code, JSON.parse(skipped.out)]).toMatchObject([0, { counts: { create: 1 } }]);
 
     await admin.delete('/policy', { subtree: true });
-    const failed = await restore(...ann);
+    const failed = await restore(...ann, '--skip-hidden');
     expect(failed).toMatchObject({ code: 1, out: expect.stringContaining('had children that the access policy hides') as string });
     expect(JSON.parse(failed.out)).toMatchObject({ complete: false, counts: { create: 2, failed: 1 } });
 
@@ -220,7 +221,13 @@ describe('permissions', () => {
     await admin.create('/readonly', '', { acl });
     const { zxid } = await admin.create('/readonly/leaf', '');
     await admin.delete('/readonly/leaf');
-    const { steps } = await (await client()).history.restore('/readonly/leaf', zxid);
+    const { history } = await client();
+    await expect(history.restore('/readonly/leaf', zxid)).rejects.toThrow(/^INCOMPLETE: .*NOAUTH/);
+    const body = JSON.stringify({ path: '/readonly/leaf', at: { zxid } });
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
+    const response = await fetch(`http://${cluster.endpoint(1)}/grove.v1.HistoryService/Restore`, request);
+    expect(await response.text()).toMatch(/RESTORE_ACTION_FAILED.*"error".*INCOMPLETE/s);
+    const { steps } = await history.restore('/readonly/leaf', zxid, { allowPartial: true });
     expect(steps).toMatchObject([{ action: 'failed', reason: expect.stringContaining('NOAUTH') as string }]);
     expect((await admin.history.restore('/readonly/leaf', zxid)).steps).toMatchObject([{ action: 'create' }]);
   });

@@ -124,10 +124,16 @@ test('continues a restore on another replica against the same two states', async
     if (!isReported) servers[0].endHistoryCalls(ErrorCode.CONNECTIONLOSS);
     isReported = true;
   };
-  const result = await client.history.restore('/a', new Date(5), { onProgress });
+  const result = await client.history.restore('/a', new Date(5), { onProgress, allowPartial: true });
   expect(reported).toEqual(['/a', '/a/b']);
   expect(result).toMatchObject({ counts: { keepChanged: 2, create: 0 }, range: fakeRange(3, 8) });
   expect(two.calls[0]?.request).toMatchObject({ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false });
+});
+
+test.each([[[]], [[ErrorCode.INCOMPLETE]]])('a restore that leaves a znode unrestored rejects, if the stream ends with %j', async (ending) => {
+  one.restore = () => [{ range: fakeRange(3, 8), steps: [{ path: '/a', action: 'failed', reason: 'NOAUTH' }] }, ...ending];
+  await expect(client.history.restore('/a', 3)).rejects.toMatchObject({ name: 'INCOMPLETE' });
+  expect(two.calls).toEqual([]);
 });
 
 test('ends a stalled call on abort and on close', async () => {

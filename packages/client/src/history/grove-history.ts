@@ -1,5 +1,6 @@
 import {
   ErrorCode,
+  UnrestoredSteps,
   decodeDiffResponse,
   decodeGetHistoryInfoResponse,
   decodePurgeHistoryResponse,
@@ -140,12 +141,12 @@ export class GroveHistory {
 
   /**
    * Returns a subtree to its state at a moment, with new writes. By default, it recreates deleted znodes with their data, ACLs and sequence
-   * counters, and neither overwrites nor deletes anything. A znode that cannot be restored does not reject the call, so check
-   * `counts.failed`, `counts.conflict` and `counts.keepChanged`.
+   * counters, and neither overwrites nor deletes anything.
    *
    * A restore is not atomic. If the call rejects, the completed writes remain, and repeating the call continues the work. If a replica
    * fails, another continues, and the last steps of the failed replica may be missing from the result.
-   * @throws {@link GroveError} NOAUTH, NONODE if the path exists neither at the moment nor now, or OUTCOMEUNKNOWN if the call is
+   * @throws {@link GroveError} INCOMPLETE if a znode has changed since the moment or cannot be written, after restoring the others, or before
+   * any write if the access policy can hide a part of the subtree. NOAUTH, NONODE if the path exists neither at the moment nor now, or OUTCOMEUNKNOWN if the call is
    * interrupted after it was sent. The `cause` of OUTCOMEUNKNOWN is the reason for the interruption.
    */
   async restore(path: string, at: HistoryMoment, options: RestoreOptions = {}): Promise<RestoreResult> {
@@ -159,6 +160,7 @@ export class GroveHistory {
       deleteNewer: options.deleteNewer ?? false,
       previewedZxid: options.previewedZxid ?? 0,
       withoutDescendants: options.recursive === false,
+      allowPartial: options.allowPartial ?? false,
     };
     const responses = this.calls.responses({
       method: 'Restore',
@@ -189,6 +191,12 @@ export class GroveHistory {
       if (unreported.length > 0) await options.onProgress?.(unreported);
     }
     if (range === undefined) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the replica sent no response');
+    if (!request.dryRun && !request.allowPartial) {
+      // A replica of version 0.5.0 does not report this error itself.
+      const unrestored = new UnrestoredSteps();
+      unrestored.add(steps.values());
+      if (unrestored.message !== null) throw new GroveError(ErrorCode.INCOMPLETE, path, unrestored.message);
+    }
     const counts = { create: 0, overwrite: 0, delete: 0, keepChanged: 0, keepNewer: 0, skipEphemeral: 0, conflict: 0, failed: 0 };
     for (const { action } of steps.values()) counts[action] += 1;
     return { steps: [...steps.values()], counts, range };

@@ -140,7 +140,8 @@ export class HistoryCalls {
     try {
       yield* only === undefined ? this.withFailover(attempt, stop.signal) : attempt(only);
     } catch (error) {
-      if (call.isWrite !== true || delivery.unrefused === 0) throw error;
+      const isFinished = error instanceof GroveError && error.code === ErrorCode.INCOMPLETE;
+      if (call.isWrite !== true || delivery.unrefused === 0 || isFinished) throw error;
       throw signal?.aborted === true && error === signal.reason ? abortedWriteError(path, signal) : interruptedWriteError(path, error);
     } finally {
       for (const unsubscribe of subscriptions) unsubscribe?.();

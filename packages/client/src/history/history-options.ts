@@ -59,6 +59,8 @@ export interface RestoreOptions extends AbortOptions {
   readonly overwrite?: boolean;
   /** Also delete znodes that were created since the moment, except ephemeral znodes and their ancestors. Default: false. */
   readonly deleteNewer?: boolean;
+  /** Resolve even if znodes stay unrestored or may be hidden. Then check `counts.keepChanged`, `conflict` and `failed`. Default: false. */
+  readonly allowPartial?: boolean;
   /** The `range.last.zxid` of a dry run. A znode that has changed since then is kept and reported as a conflict. Default: now. */
   readonly previewedZxid?: number;
   /** Also restore the descendants. Default: true. */
@@ -102,6 +104,7 @@ const restoreTypes: TypesOf<RestoreOptions> = {
   dryRun: flag,
   overwrite: flag,
   deleteNewer: flag,
+  allowPartial: flag,
   previewedZxid: zxid,
   recursive: flag,
   onProgress: callback,

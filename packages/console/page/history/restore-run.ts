@@ -1,4 +1,5 @@
 import type { EarlierDeletions } from '@grove/diagnosis';
+import { CallError } from '../calls';
 import { ancestorsOf } from '../tree/paths';
 import { mayHideZnodes } from '../tree/policy-restriction';
 import { readEarlierDeletions } from './earlier-deletions';
@@ -93,9 +94,11 @@ export function startRestore(
     for (const { path, isSubtree } of roots) {
       ending.signal.throwIfAborted();
       const mode = preview === null ? { dryRun: true } : { previewedZxid: preview.comparedZxids.get(path) };
+      // The preview has warned of hidden znodes.
+      const partial = preview?.mayBeIncomplete === true && { allowPartial: true };
       // A single znode is extended to its descendants only if it is the only root, because roots must not overlap.
       const withoutDescendants = !withDescendants || (!isSubtree && roots.length > 1);
-      const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants, ...mode };
+      const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants, ...mode, ...partial };
       await readHistory<RestoreResponse>('Restore', request, ending.signal, ({ range, steps = [] }) => {
         if (range !== undefined) {
           report.range = range;
@@ -107,6 +110,10 @@ export function startRestore(
         }
         onChange({ state: 'running', report });
         return 'more';
+      }).catch((error: unknown) => {
+        // The report lists the znodes that were not restored.
+        const isListed = report.count('FAILED', 'CONFLICT', 'KEEP_CHANGED') > 0 && report.comparedZxids.has(path);
+        if (!(isListed && error instanceof CallError && error.reason === 'INCOMPLETE')) throw error;
       });
     }
     if (preview !== null || !withDescendants) return;

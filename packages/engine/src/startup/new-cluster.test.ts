@@ -1,9 +1,10 @@
+import { skipForAge } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import type { TestAnswer } from '../testing/test-client';
 import type { TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readDataDir, sequenceMarksOf, skipForAge } from './new-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir, sequenceMarksOf } from './new-cluster';
 import type { RescuedDataDir, SequenceMarks } from './new-cluster';
 
 function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {

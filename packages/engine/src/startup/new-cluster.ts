@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
 import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
-import { CREATIONS_MAX, Feature, SnapshotLoader } from '@grove/tree';
+import { CREATIONS_MAX, Feature, LOST_NUMBERS, SnapshotLoader, skipForAge } from '@grove/tree';
 import type { Tree } from '@grove/tree';
 import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
@@ -81,17 +81,6 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
   return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
 }
 
-/**
- * An earlier recovery from the same source may be unknown, so the skip grows with the source's age: with its logarithm, because sequence
- * numbers have only 31 bits. It grows by a million whenever the age plus `AGE_OFFSET_MS` grows by a tenth.
- */
-const SKIP_PER_LOG_AGE = 10_500_000;
-const AGE_OFFSET_MS = 600_000;
-
-export function skipForAge(ageMs: number): number {
-  return Math.floor(SKIP_PER_LOG_AGE * Math.log1p(Math.abs(ageMs) / AGE_OFFSET_MS));
-}
-
 export function sequenceMarksOf({ tree, lineage, isUnusedRecovery = false }: Omit<RescuedState, 'term'>): SequenceMarks {
   const { clusterId, lastTimeMs: timeMs, sequenceFloor: floor } = tree;
   return { clusterId, lineageId: lineage.id, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters() };
@@ -102,8 +91,6 @@ function mayHaveIssuedNames(tree: Tree): boolean {
   return [...tree.sequenceCounters().keys()].some((path) => (tree.lookup(path)?.pzxid ?? 0) >= tree.history.firstZxid);
 }
 
-/** The numbers that lost writes may have used under one parent. Some clients use sequence numbers as fencing tokens. */
-const LOST_NUMBERS = 1_000_000;
 /** Every parent skips the largest known lead of a counter up to this limit. A larger lead would use up the numbers of all parents. */
 const SHARED_LEAD_MAX = 200_000_000;
 

@@ -176,6 +176,12 @@ class LockExpiredError(LockLostError):
     code = "LOCKEXPIRED"
 
 
+class IncompleteError(GroveError):
+    """A restore could not restore every znode. Correct the cause and repeat it, or pass `allow_partial`."""
+
+    code = "INCOMPLETE"
+
+
 class WaitTimeoutError(GroveError):
     """The wait for a lock, an event or a condition timed out."""
 

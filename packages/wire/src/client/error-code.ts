@@ -36,6 +36,7 @@ export const ErrorCode = {
   WRONGCLUSTER: -1006,
   LOCKEXPIRED: -1007,
   READOVERTAKEN: -1008,
+  INCOMPLETE: -1009,
 } as const;
 
 export type ErrorName = keyof typeof ErrorCode;
@@ -99,6 +100,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   WRONGCLUSTER: GrpcStatus.FAILED_PRECONDITION,
   LOCKEXPIRED: GrpcStatus.FAILED_PRECONDITION,
   READOVERTAKEN: GrpcStatus.FAILED_PRECONDITION,
+  INCOMPLETE: GrpcStatus.FAILED_PRECONDITION,
 };
 
 const nameByCode: ReadonlyMap<number, ErrorName> = new Map((Object.keys(ErrorCode) as ErrorName[]).map((name) => [ErrorCode[name], name]));

@@ -153,6 +153,7 @@ export interface RestoreRequest {
   readonly deleteNewer: boolean;
   readonly previewedZxid: number;
   readonly withoutDescendants: boolean;
+  readonly allowPartial?: boolean;
 }
 
 /** What a restore does, or would do, with one znode. */

@@ -4,12 +4,15 @@ import { HistoryError } from '@grove/history';
 import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
 import type { Answer, Diff, Limits, Request } from '@grove/subtree';
 import { PastAccess } from '@grove/tree';
-import { decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
+import { ErrorCode, UnrestoredSteps, decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
 import type { RestoreRequest } from '@grove/wire';
+import { mayHideUnder } from './hidden-paths';
 import type { RunQuery } from './query-call';
 
 const CONCURRENT_WRITES = 64;
 const THROTTLED_MS_MAX = 10_000;
+const MAY_HIDE =
+  'the access policy can hide a part of the subtree from the caller, so nothing was changed; authenticate as an identity that can read all of it, or allow a partial restore';
 const DIGEST = 'digest:';
 
 /** Runs a restore as the caller, and yields its encoded responses. The differences contain credential hashes and never leave the replica. */
@@ -21,6 +24,8 @@ export async function* restoreResponses(
   run: RunQuery,
   { view, authenticated }: HistoryAccess,
 ): AsyncGenerator<Uint8Array> {
+  const mustBeComplete = !request.dryRun && request.allowPartial !== true;
+  if (mustBeComplete && !request.withoutDescendants && mayHideUnder(request.path, view)) throw new HistoryError(ErrorCode.INCOMPLETE, MAY_HIDE);
   const options = {
     sessionId,
     sessionSecret,
@@ -46,11 +51,16 @@ export async function* restoreResponses(
   };
   const access = view.policy === null ? null : new PastAccess(view.identities, view.policy);
   const hidesChildrenOf = (path: string): boolean => access?.hidesChildrenOf(path) === true;
+  const unrestored = new UnrestoredSteps();
   try {
-    for await (const response of restoreHistory(cluster, diff, request, hidesChildrenOf)) yield encodeRestoreResponse(response);
+    for await (const response of restoreHistory(cluster, diff, request, hidesChildrenOf)) {
+      unrestored.add(response.steps);
+      yield encodeRestoreResponse(response);
+    }
   } catch (error) {
     throw error instanceof SubtreeError ? new HistoryError(error.code, error.message) : error;
   }
+  if (mustBeComplete && unrestored.message !== null) throw new HistoryError(ErrorCode.INCOMPLETE, unrestored.message);
 }
 
 function decoded<Message>(message: Message | null): Message {

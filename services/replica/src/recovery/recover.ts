@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { emptyStateWarning, openBackup, whyOutdated } from '@grove/backup';
+import { whyEmpty, openBackup, whyOutdated } from '@grove/backup';
 import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
@@ -77,8 +77,8 @@ export async function recoverCluster(
       'warning: ZooKeeper was authoritative at this state, so the new cluster is outdated and accepts no writes; see grove migrate',
     );
   const { znodeCount, sessionCount, clusterId: sourceClusterId } = state.tree;
-  const warning = location !== null || !statSync(source).isDirectory() ? emptyStateWarning(znodeCount) : null;
-  if (warning !== null) output.progress(warning);
+  const warning = location !== null || !statSync(source).isDirectory() ? whyEmpty(znodeCount) : null;
+  if (warning !== null) output.progress(`warning: ${warning}`);
 
   output.progress('writing the recovered data …');
   const otherStates = [...replaced, ...(state.otherStates ?? [])];

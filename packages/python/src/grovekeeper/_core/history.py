@@ -176,7 +176,7 @@ async def write(
     try:
         return await collect(connection, method, request, response_type, timeout, on_response, delivery)
     except errors.GroveError as error:
-        if delivery.unrefused:
+        if delivery.unrefused and not isinstance(error, errors.IncompleteError):
             raise unknown(error) from error
         raise
     except asyncio.CancelledError:

@@ -66,12 +66,9 @@ create permission in the restored ACLs.
     To resume an interrupted restore, use --missing-only.
   - Ephemeral znodes are skipped; the clients that own them must recreate them.
   - Versions, timestamps and zxids are not preserved.
-  - New sequential znodes continue the numbering of the backup, so sequence numbers are not reused. To advance a
-    parent's sequence number, the command creates and deletes temporary children whose names start with
-    "passing-". Watches receive events for these children.
-  - With the admin permission, a large increase takes a single write. Otherwise, an increase
-    of a million takes about a minute, so the command skips a parent that has no sequential children in the backup
-    and would need to advance by more than 10,000. It reports how many parents are skipped.
+  - Sequence numbers that were issued after the backup are unknown. A znode that was deleted since then therefore
+    skips at least a million numbers, as in a recovery, unless you pass --keep-sequences or another TARGET.
+    Advancing the counter of an existing znode can require the admin permission.
 
 To restore the whole tree into a new cluster after all replicas lost their data, use
 grove-replica recover --from FILE.
@@ -93,9 +90,9 @@ BACKUP can also be a directory of *.backup files. The command recovers the newes
 on this machine, compares its znodes with the backup, and writes to it. It then deletes the replica, also after
 Ctrl-C. It changes neither the backup nor a running cluster.
 
-The exit code is 1 if the newest backup cannot be recovered or is older than --max-age. If BACKUP has backups of
-several clusters, select one with --cluster-id. An idle cluster renews the date of its continuous backup every 30 s,
-so use a --max-age of at least 1m.
+The exit code is 1 if the newest backup cannot be recovered, is empty or is older than --max-age. If BACKUP has
+backups of several clusters, select one with --cluster-id. An idle cluster renews the date of its continuous backup
+every 30 s, so use a --max-age of at least 1m.
 
 The drill needs memory for two copies of the tree, and space in TMPDIR for one. While it runs, the replica serves
 the backup's data on a loopback port, under the backup's ACLs and access policy.
@@ -123,6 +120,7 @@ export function addBackupCommands(parent: Command, toAction: ToAction): void {
       'the greatest acceptable age (default: 25h for a backup file, 10m for a continuous backup)',
       (text) => durationIn({ unit: 's' })(text) * 1000,
     )
+    .option('--allow-empty', 'accept a backup that has only the built-in znodes')
     .addHelpText('after', drillHelp)
     .action(toAction(drillBackup, 'offline'));
 }
@@ -144,12 +142,14 @@ function addSourceCommands(parent: Command, toAction: ToAction): void {
   addMomentOptions(inspect).addHelpText('after', inspectHelp).action(toAction(inspectBackup, 'offline'));
   addReadOptions(parent.command('verify <backup>'))
     .description('read a whole backup and verify its checksums; exits with code 1 if a part is missing or corrupted')
+    .option('--allow-outdated', 'accept a state from a time when ZooKeeper was authoritative, which cannot be restored')
     .action(toAction(verifyBackup, 'offline'));
   const restore = parent
     .command('restore <backup> [path] [target]')
     .description('restore a subtree from a backup into the running cluster')
     .option('--dry-run', 'print the plan without changing anything')
     .option(...ignoreDenialsOption)
+    .option('--keep-sequences', 'continue the sequence numbers of the backup, although later ones can then repeat')
     .option('--missing-only', 'create missing znodes and leave existing ones unchanged')
     .option('--force', 'create missing znodes and overwrite data and ACLs that differ');
   addMomentOptions(restore).addHelpText('after', restoreHelp).action(toAction(restoreBackup));

@@ -7,7 +7,7 @@ import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, jsonData, megabytes, statTable, table } from '../../output/format';
 import type { SourceOptions } from './continuous-source';
-import { backupPackage, loadBackup, warnIfEmpty } from './load-backup';
+import { backupPackage, loadBackup } from './load-backup';
 
 /** Implements `grove backup inspect`, which needs no cluster. */
 
@@ -33,7 +33,6 @@ export async function inspectBackup(
   if (path === undefined && options.data === true) throw usageError('--data requires a path');
   if (path !== undefined) checkPath(path);
   const { backup, state } = await loadBackup(context, file, options);
-  await warnIfEmpty(context, state.header.znodes);
   const { sizesOf } = await backupPackage();
   if (path !== undefined && state.stat(path) === null) {
     throw new CliError(`${path} is not in ${file}; list its parent with grove backup inspect ${file} ${parentOf(path)}`);

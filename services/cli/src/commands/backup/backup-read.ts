@@ -3,7 +3,7 @@ import type { Catalog, Period, Point } from '@grove/continuous-backup';
 import { incompleteBackup, openBackupStream, printSummary } from './backup-stream';
 import { continuousPackage, isContinuous, progressLine, readMoment, withReader } from './continuous-source';
 import type { SavedMoment, SourceOptions } from './continuous-source';
-import { loadIntact, warnIfEmpty } from './load-backup';
+import { loadIntact } from './load-backup';
 import { interruptSignal, unlessInterrupted } from '../../client/context';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
@@ -15,6 +15,10 @@ import { version } from '../../version';
 
 interface ExportOptions extends SourceOptions {
   readonly force?: boolean;
+}
+
+interface VerifyOptions extends SourceOptions {
+  readonly allowOutdated?: boolean;
 }
 
 interface TimelineReport {
@@ -32,22 +36,21 @@ export async function listPeriods(context: Context, url: string, options: Source
   return printReports(context, reports);
 }
 
-export function verifyBackup(context: Context, source: string, options: SourceOptions): Promise<number> {
+export function verifyBackup(context: Context, source: string, options: VerifyOptions): Promise<number> {
   return isContinuous(source) ? verifyObjects(context, source, options) : verifyFile(context, source, options);
 }
 
-async function verifyFile(context: Context, file: string, options: SourceOptions): Promise<number> {
+async function verifyFile(context: Context, file: string, options: VerifyOptions): Promise<number> {
   const { backup, state } = await loadIntact(context, file, options);
-  if (state.whyOutdated !== null) context.terminal.note(`warning: when ${file} was saved, ${state.whyOutdated}`);
+  requireCurrent(`when ${file} was saved`, state.whyOutdated, options);
   const { znodes, digest, zxid } = state.header;
-  await warnIfEmpty(context, znodes);
   const counts = { znodes, digest, zxid, bytes: backup?.bytes, fileBytes: backup?.fileBytes };
   if (context.output === 'json') context.terminal.out(json({ file, whole: true, ...counts }));
   else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
   return 0;
 }
 
-async function verifyObjects(context: Context, url: string, options: SourceOptions): Promise<number> {
+async function verifyObjects(context: Context, url: string, options: VerifyOptions): Promise<number> {
   const { verifyTimeline } = await continuousPackage();
   const onProgress = progressLine(context);
   const reports = await withReader(context, url, options, async (reader) => {
@@ -56,13 +59,16 @@ async function verifyObjects(context: Context, url: string, options: SourceOptio
     return verified;
   });
   context.terminal.progress('');
-  for (const { catalog, whyOutdated } of reports)
-    if (whyOutdated !== null) context.terminal.note(`warning: at the end of ${catalog.timeline.url}, ${whyOutdated}`);
-  if (reports.length > 0) await warnIfEmpty(context, Math.max(...reports.map(({ znodes }) => znodes ?? Infinity)));
   const code = printReports(context, reports);
+  for (const { catalog, whyOutdated } of reports) requireCurrent(`at the end of ${catalog.timeline.url}`, whyOutdated, options);
   const objects = reports.reduce((sum, report) => sum + report.objects, 0);
   if (code === 0 && context.output !== 'json') context.terminal.out(`\nAll ${objects} objects are intact.\n`);
   return code;
+}
+
+function requireCurrent(moment: string, whyOutdated: string | null, { allowOutdated }: VerifyOptions): void {
+  if (whyOutdated !== null && allowOutdated !== true)
+    throw new CliError(`${moment}, ${whyOutdated}; back up ZooKeeper instead, or pass --allow-outdated`);
 }
 
 export async function exportMoment(context: Context, url: string, file: string, options: ExportOptions): Promise<void> {

@@ -16,13 +16,14 @@ import type { Result, Step, Znode } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { SourceOptions } from './continuous-source';
 import { loadBackup } from './load-backup';
+import { skipLostNumbers } from './sequence-skip';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { checkDenials } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, megabytes } from '../../output/format';
-import { lowCountersNote } from '../../output/path-lists';
+import { pathList } from '../../output/path-lists';
 import { Progress } from '../../output/progress';
 
 /** Implements `grove backup restore`. */
@@ -31,6 +32,7 @@ export interface RestoreCommandOptions extends SourceOptions {
   readonly force?: boolean;
   readonly missingOnly?: boolean;
   readonly dryRun?: boolean;
+  readonly keepSequences?: boolean;
   readonly ignoreDenials?: boolean;
 }
 
@@ -77,27 +79,26 @@ export async function restoreBackup(
       if (missing !== undefined && target !== path)
         throw new CliError(`${missing} does not exist; create it first (grove create -p ${parentOf(target)})`);
       // The steps are made twice, so that they need not be held in memory.
-      const steps = (onEphemeral: () => void): AsyncGenerator<Step[]> =>
-        planAll(new Planner(cluster, overwrite, isForced), savedZnodes(state, missing ?? path, path, target, onEphemeral));
+      const steps = (onEphemeral: () => void): AsyncGenerator<Step[]> => {
+        const planned = planAll(new Planner(cluster, overwrite, isForced), savedZnodes(state, missing ?? path, path, target, onEphemeral));
+        return target === path && options.keepSequences !== true ? skipLostNumbers(planned, state, Date.now()) : planned;
+      };
+      let conflict: Result | undefined;
       for await (const batch of steps(() => (counts.ephemerals += 1))) {
         // A znode that a client has recreated as persistent is reported at the end, because it endangers no restored data.
         requireNoProblem(
           batch.filter((step) => !isKept(step) && !(step.action === 'conflict' && step.existing?.stat.kind === 'persistent')),
         );
-        for (const { path: each, action, znode, existing } of batch) {
+        conflict ??= batch.find(({ existing }) => existing?.stat.kind === 'ephemeral');
+        for (const { action, znode } of batch) {
           counts[action === 'create' ? 'created' : action === 'overwrite' ? 'overwritten' : 'kept'] += 1;
           if (action === 'create') counts.bytes += znode.data?.length ?? 0;
-          if (existing?.stat.kind !== 'ephemeral') continue;
-          terminal.note(
-            `${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`,
-          );
         }
       }
       if (context.output === 'table') terminal.note(describePlan(counts, path === target ? path : `${path} to ${target}`, asOf));
       if (options.dryRun === true) return;
       const progress = new Progress(terminal, 'restored', { total: counts.created + counts.overwritten });
       const lowCounters: string[] = [];
-      let conflict: Result | undefined;
       for await (const results of writeRestored(
         cluster,
         steps(() => undefined),
@@ -109,8 +110,11 @@ export async function restoreBackup(
         conflict ??= results.find((result) => isProblem(result) && !isKept(result));
         lowCounters.push(...results.filter(({ hasLowCounter }) => hasLowCounter).map((result) => result.path));
       }
-      if (lowCounters.length > 0) terminal.note(lowCountersNote(lowCounters));
       if (conflict !== undefined) requireNoProblem([conflict]);
+      if (lowCounters.length > 0 && options.keepSequences !== true)
+        throw new CliError(
+          `the sequence counter of ${pathList(lowCounters)} could not be advanced, so numbers can repeat; authenticate with the admin permission, or pass --keep-sequences`,
+        );
     });
   } catch (error) {
     if (done > 0)

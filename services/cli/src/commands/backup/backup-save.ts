@@ -55,7 +55,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
     throw usageError('specify either a file (grove backup save FILE) or a directory with --dir');
   if (keep !== undefined && dir === undefined) throw usageError('--keep requires --dir');
   const { terminal } = context;
-  const { backupName, emptyStateWarning, keepNewest, openBackup } = await backupPackage();
+  const { backupName, keepNewest, openBackup } = await backupPackage();
   const startMs = performance.now();
   if (dir !== undefined) await mkdir(dir, { recursive: true });
   // A generated file name contains the time and the zxid. An existing file with the same name therefore has the same content, and it is
@@ -84,8 +84,6 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   }
   terminal.progress('');
   if (dir !== undefined) await unlessInterrupted(terminal, reportBackup(context));
-  const warning = emptyStateWarning(header.znodes);
-  if (warning !== null) terminal.hint(warning);
   for (const fault of retained.damaged) terminal.note(`not deleted: ${fault}`);
   const report = (text: string): void => printSummary(terminal, stream, text);
   if (context.output === 'json') {

@@ -19,11 +19,6 @@ export interface LoadedBackup {
   readonly state: Backup.SavedState;
 }
 
-export async function warnIfEmpty({ terminal }: Context, znodes: number): Promise<void> {
-  const warning = (await backupPackage()).emptyStateWarning(znodes);
-  if (warning !== null) terminal.hint(warning);
-}
-
 /** Like `loadIntact`, but also refuses a file that was saved while ZooKeeper was authoritative. */
 export async function loadBackup(context: Context, source: string, options: SourceOptions): Promise<LoadedBackup> {
   const loaded = await loadIntact(context, source, options);

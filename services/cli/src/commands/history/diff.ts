@@ -3,7 +3,8 @@ import type { GroveClient, HistoryMoment, ZnodeDifference } from '@grove/client'
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { warnIfPartial } from '../../client/policy-restriction';
+import { requireVisibleSubtree } from '../../client/policy-restriction';
+import { CliError } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { resolvedText } from '../../output/moments';
 import { colored } from '../../output/piece';
@@ -15,6 +16,7 @@ export interface DiffCommandOptions {
   readonly from: HistoryMoment;
   readonly to?: HistoryMoment | 'now';
   readonly recursive?: boolean;
+  readonly skipHidden?: boolean;
   readonly diff: boolean;
 }
 
@@ -27,7 +29,12 @@ export async function diff(context: Context, path: string, options: DiffCommandO
   checkOrder('--from', from, '--to', to);
   await withHistory(context, async (client) => {
     const recursive = options.recursive !== false;
+    if (recursive) await requireVisibleSubtree(context, client, path, options.skipHidden);
     const { differences, range } = await client.history.diff(path, from, { recursive, withData, ...(to !== undefined && { to }) });
+    const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
+    if (code === ErrorCode.NONODE) throw new CliError(`NONODE: ${path} exists at neither moment; check the path`);
+    if (code === ErrorCode.NOAUTH && options.skipHidden !== true)
+      throw new CliError(`NOAUTH: you may not read ${path}, so differences would be omitted; authenticate with --auth, or pass --skip-hidden`);
     const isJson = context.output === 'json';
     const differ = new ZnodeDiffer();
     if (isJson) terminal.out(`${JSON.stringify({ path, range }).slice(0, -1)},"differences":[`);
@@ -45,15 +52,10 @@ export async function diff(context: Context, path: string, options: DiffCommandO
     if (isJson) terminal.out(']}\n');
     const end = to === undefined ? `now (zxid ${range.last.zxid})` : resolvedText(to, range.last);
     terminal.note(`${plural(differences.length, 'znode differs', 'znodes differ')} between ${resolvedText(from, range.first)} and ${end}`);
-    if (recursive) await warnIfPartial(context, client, path);
-    const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
-    if (code === ErrorCode.NONODE) terminal.note(`${escapeControlsInLine(path)} exists at neither moment; check the path`);
-    if (code === ErrorCode.NOAUTH)
-      terminal.note(`permission denied: you may not read ${escapeControlsInLine(path)}, so differences are omitted`);
   });
 }
 
-/** Returns the error code of a read of the znode at a zxid, or null. The result is only a hint, so this function never rejects. */
+/** Returns the error code of a read of the znode at a zxid, or null. */
 function readErrorOf({ history }: GroveClient, path: string, zxid: number): Promise<number | null> {
   return history.getData(path, zxid).then(
     () => null,

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { parseMoment, parseMomentOrNow } from '../../input/moment';
-import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger } from '../declaration';
+import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger, skipHiddenOption } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const LOG_LIMIT = 20;
@@ -86,6 +86,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('--writer <writer>', 'list only the changes by this session ID or identity, such as digest:ann')
     .option('-n, --limit <number>', 'list at most this many changes; 0 lists all', parseLimit, LOG_LIMIT)
     .option('--no-diff', 'print one line per change, without data')
+    .option(...skipHiddenOption)
     .addHelpText('after', logHelp)
     .action(toAction(lazily(async () => (await import('./log.js')).log)));
 
@@ -94,7 +95,8 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .description('show how a subtree differs between two moments')
     .requiredOption('--from <moment>', 'the earlier moment', parseMoment)
     .option('--to <moment>', 'the later moment (default: now)', parseMomentOrNow)
-    .option('--no-diff', 'print one line per znode, without data');
+    .option('--no-diff', 'print one line per znode, without data')
+    .option(...skipHiddenOption);
   addNoRecursiveOption(diff, 'compare only the znode, without its descendants')
     .addHelpText('after', diffHelp)
     .action(toAction(lazily(async () => (await import('./diff.js')).diff)));
@@ -106,6 +108,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('--to <path>', 'write the subtree to this path, and leave the original as it is')
     .option('--acl <acl>', 'with --to: use this ACL for every znode; required if the ACLs have digest entries')
     .option(...ignoreDenialsOption)
+    .option(...skipHiddenOption)
     .option('--dry-run', 'print the plan without changing anything')
     .option('--overwrite', 'also restore the data and ACL of znodes that were changed since the moment')
     .option('--delete-newer', 'also delete znodes that were created since the moment')

@@ -3,7 +3,8 @@ import type { ChangeList, ChangeType, GroveClient, HistoryMoment, ZnodeChange } 
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { warnIfPartial } from '../../client/policy-restriction';
+import { requireVisibleSubtree } from '../../client/policy-restriction';
+import { CliError } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { momentText, outputTimeFormat, pointText } from '../../output/moments';
 import { colored } from '../../output/piece';
@@ -16,6 +17,7 @@ export interface LogOptions {
   readonly since?: HistoryMoment;
   readonly until?: HistoryMoment | 'now';
   readonly writer?: string;
+  readonly skipHidden?: boolean;
   /** 0 for all changes. */
   readonly limit: number;
   readonly diff: boolean;
@@ -41,6 +43,9 @@ export async function log(context: Context, path: string, options: LogOptions): 
   const time = outputTimeFormat(terminal);
   const differ = new ZnodeDiffer();
   await withHistory(context, async (client) => {
+    if (options.recursive === true) await requireVisibleSubtree(context, client, path, options.skipHidden);
+    if (options.skipHidden !== true && (await isUnreadable(client, path)))
+      throw new CliError(`NOAUTH: you may not read ${path}, so changes would be omitted; authenticate with --auth, or pass --skip-hidden`);
     const list = client.history.changes(path, {
       recursive: options.recursive === true,
       withData,
@@ -67,15 +72,11 @@ export async function log(context: Context, path: string, options: LogOptions): 
       until !== undefined && ` up to ${momentText(until)}`,
     ];
     const found = `${hasMore ? 'the newest ' : ''}${hasMore && count === 1 ? 'change' : plural(count, 'change')}${period.filter((part) => part !== false).join('')}`;
+    if (isTruncated && range !== null)
+      throw new CliError(`the history begins at ${pointText(range.first)}, so older changes are missing; pass a later --since, or omit it`);
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
-    else if (range === null || (since !== undefined && !isTruncated)) terminal.note(found);
-    else terminal.note(`${found}; the history begins at ${pointText(range.first)}${isTruncated ? ', so older changes are missing' : ''}`);
-    if (options.recursive === true) await warnIfPartial(context, client, path);
-    if (await isUnreadable(client, path))
-      terminal.note(
-        `permission denied: you may not read ${escapeControlsInLine(path)}, so changes are omitted unless you could read it then`,
-      );
-    else if (count === 0) terminal.note('changes to znodes that you had no permission to read are omitted');
+    else terminal.note(range === null || since !== undefined ? found : `${found}; the history begins at ${pointText(range.first)}`);
+    if (count === 0) terminal.note('changes to znodes that you had no permission to read are omitted');
     if (count === 0 && writer?.includes(':') === true)
       terminal.note('an identity matches only on znodes for which you had the admin permission');
     if (count === 0 && options.recursive !== true && !isJson) terminal.note('use -r to include the changes to descendants');

@@ -6,7 +6,7 @@ import { isReservedIn } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { checkDenials, incompleteExportWarning, mayHideZnodes } from '../../client/policy-restriction';
+import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { suggestedCommand } from '../../client/suggested-command';
 import { hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
@@ -27,6 +27,7 @@ export interface RestoreCommandOptions {
   readonly to?: string;
   readonly acl?: string;
   readonly ignoreDenials?: boolean;
+  readonly skipHidden?: boolean;
   readonly dryRun?: boolean;
   readonly overwrite?: boolean;
   readonly deleteNewer?: boolean;
@@ -40,8 +41,6 @@ interface RestoreState {
   earlier: EarlierDeletions | null;
   /** True if the user wants the given moment, even in the middle of a recursive deletion. */
   isExact: boolean;
-  /** True if the access policy can hide a part of the subtree from the user. */
-  mayBeIncomplete: boolean;
   writing: { readonly zxid: number; readonly progress: Progress } | null;
 }
 
@@ -58,7 +57,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
   const subject = to === null ? path : `${path} to ${to}`;
   const mode = { overwrite, deleteNewer, recursive };
   const print = (lines: readonly string[]): void => terminal.out(lines.map((line) => `${line}\n`).join(''));
-  const state: RestoreState = { earlier: null, isExact: options.exact === true, mayBeIncomplete: false, writing: null };
+  const state: RestoreState = { earlier: null, isExact: options.exact === true, writing: null };
   /** Prints the plan for a moment, and the deletions that it leaves in place. */
   const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestorePlan> => {
     terminal.progress('comparing …');
@@ -78,9 +77,8 @@ export async function restore(context: Context, path: string, options: RestoreCo
   };
   const result = await withHistory(context, async (client) => {
     await checkDenials(client, { source: path, destination: to ?? path, ignoreDenials: options.ignoreDenials });
+    if (recursive) await requireVisibleSubtree(context, client, path, options.skipHidden);
     let planned = await planFor(client, at);
-    state.mayBeIncomplete = recursive && (await mayHideZnodes(context, client, path));
-    if (state.mayBeIncomplete) terminal.note(incompleteExportWarning(path, 'restore'));
     while (splitsBurst(state.earlier) && !state.isExact && !dryRun && options.yes !== true && terminal.ask !== undefined) {
       const { zxid } = state.earlier;
       if (await choose(context, `Plan for zxid ${zxid} instead, to undo the whole deletion?`)) planned = await planFor(client, zxid);
@@ -104,15 +102,14 @@ export async function restore(context: Context, path: string, options: RestoreCo
   });
   terminal.progress('');
   const problems = problemsOf(result, missingOnly);
-  const { earlier, mayBeIncomplete } = state;
+  const { earlier } = state;
   if (splitsBurst(earlier) && !state.isExact) {
     const missing = plural(earlier.paths.length, 'znode was', 'znodes were');
     const command = repeatCommand(context, path, earlier.zxid, options);
     problems.push(`the undo is incomplete: ${missing} deleted just before this moment. Pass --exact to accept that, or run:\n  ${command}`);
   }
   const { range, counts, steps } = result;
-  const completeness = { complete: problems.length === 0, ...(mayBeIncomplete && { mayBeIncomplete }) };
-  if (isJson) terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, ...completeness, counts, steps, earlier }));
+  if (isJson) terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
   else if (dryRun) print(['nothing was changed (--dry-run)']);
   else print(state.writing === null ? ['nothing was changed'] : resultLines(result));
   if (dryRun) return 0;
@@ -130,7 +127,7 @@ function destinationOf(context: Context, path: string, { to = path, acl, deleteN
 async function planInPlace({ history }: GroveClient, path: string, at: HistoryMoment, mode: RestoreOptions): Promise<RestorePlan> {
   const preview = await history.restore(path, at, { ...mode, dryRun: true });
   const { first, last } = preview.range;
-  return { preview, run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, onProgress }) };
+  return { preview, run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, allowPartial: true, onProgress }) };
 }
 
 function splitsBurst(earlier: EarlierDeletions | null): earlier is EarlierDeletions {
@@ -166,6 +163,7 @@ function repeatCommand(context: Context, path: string, zxid: number, options: Re
     ...(options.to === undefined ? [] : ['--to', options.to]),
     ...(options.acl === undefined ? [] : ['--acl', options.acl]),
     options.ignoreDenials === true && '--ignore-denials',
+    options.skipHidden === true && '--skip-hidden',
     options.overwrite === true && '--overwrite',
     options.deleteNewer === true && '--delete-newer',
     options.missingOnly === true && '--missing-only',
