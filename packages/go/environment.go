@@ -69,7 +69,7 @@ func readText(variable, file string) (string, error) {
 		return "", newError(ErrBadArguments, "", "cannot read %s", variable).causedBy(err)
 	}
 	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-		return "", newError(ErrBadArguments, "", "%s: %s is not UTF-8 text; save it as UTF-8", variable, file)
+		return "", newError(ErrBadArguments, "", "%s: %s is not UTF-8 text; convert PKCS #12 to PEM with `openssl pkcs12 -nodes`, or else save it as UTF-8", variable, file)
 	}
 	text := strings.TrimSpace(strings.TrimPrefix(string(data), "\ufeff"))
 	if text == "" {

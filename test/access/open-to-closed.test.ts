@@ -54,7 +54,9 @@ test('only the superuser can create the first administrator, and anonymous acces
 });
 
 test('FollowHolders rejects a denied caller even if the holders are cached for another caller', async () => {
-  await admin('access', 'user', 'add', 'app', '--password-file', fileOf('password', Buffer.from('\ufeffpass word\r\n', 'utf16le')));
+  const addUser = ['access', 'user', 'add', 'app', '--password-file', fileOf('password', Buffer.from('\ufeffpass word\r\n', 'utf16le'))];
+  expect((await tried(...addUser)).err).toContain('fewer than 16 characters');
+  await admin(...addUser, '--allow-short-password');
   await call('RecipeService/Hold', { path: '/billing/keys/lock', id: 'a'.repeat(32) });
   const follow = async (headers: object) => {
     const request = { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body: '{"path":"/billing/keys/lock"}' };

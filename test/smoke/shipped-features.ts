@@ -217,6 +217,7 @@ export function testShippedFeatures(installation: () => Installation): void {
   });
 
   test('a backup file is saved, and passes a drill', async () => {
+    await write('/saved', 'value');
     await grove('backup save', join(directory, 'saved.backup'));
     expect(await grove('backup drill', join(directory, 'saved.backup'))).toMatch(/passed/i);
   });

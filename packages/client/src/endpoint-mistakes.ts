@@ -107,8 +107,12 @@ function mistakeOf(failure: string, notice: string, credentials: ChannelCredenti
   if (/unable to verify the first|unable to get (?:local )?issuer|self.signed certificate|certificate signature failure/.test(failure))
     return `the replica's certificate is not trusted; set ${names.ca} to the CA that issued it. If it is set, append the intermediate certificates to the replica's --client-tls-cert file`;
   const mismatch = /does not match certificate's altnames: (.*)/.exec(failure)?.[1];
-  if (mismatch !== undefined)
-    return `the replica's certificate is for another name (${mismatch.trim()}); use one of its names in the endpoint or in ${names.serverName}`;
+  if (mismatch !== undefined) {
+    const remedy = mismatch.includes('*')
+      ? `a wildcard matches exactly one label, and at least two labels must follow it, so add the name to the certificate, or use a matching one`
+      : 'use one of its names';
+    return `the replica's certificate is for another name (${mismatch.trim()}); ${remedy} in the endpoint or in ${names.serverName}`;
+  }
   // A replica rejects a client certificate by closing the connection after the handshake.
   const wasClosed =
     /connection closed|Connection dropped|Failed to connect \(|ECONNRESET|EPIPE/.test(failure) && !failure.includes('before secure');

@@ -2,6 +2,7 @@ import type { ClusterFinding, ClusterOverview } from './cluster-overview';
 import type { ProbedReplica } from './probed-replica';
 
 const MAX_AGE_FIGURE = 'scheduled-backup-max-age-ms';
+const CONTINUOUS_FIGURE = 'continuous-backups-count';
 const HOUR_MS = 3_600_000;
 
 function valuesOf(replicas: readonly ProbedReplica[], figure: string): number[] {
@@ -10,6 +11,19 @@ function valuesOf(replicas: readonly ProbedReplica[], figure: string): number[] 
 
 export function expectsScheduledBackup({ examination }: ProbedReplica): boolean {
   return examination?.figures[MAX_AGE_FIGURE] !== undefined;
+}
+
+/** A cluster that listens only on loopback is taken for a development cluster. */
+export function* missingBackup({ probed }: ClusterOverview): Iterable<ClusterFinding> {
+  const isExposed = valuesOf(probed, 'exposed-hosts-count').includes(1);
+  if (!isExposed || probed.some(expectsScheduledBackup) || valuesOf(probed, CONTINUOUS_FIGURE).includes(1)) return;
+  yield {
+    severity: 'warning',
+    name: 'no-backup',
+    problem: 'no backup is configured, so the data cannot be recovered if the data directories are lost',
+    remedy: 'set --backup-url on every replica, or schedule `grove backup save --dir` and set --scheduled-backup-max-age-hours',
+    replicas: [],
+  };
 }
 
 /**
@@ -34,11 +48,10 @@ export function* overdueScheduledBackup({ probed }: ClusterOverview): Iterable<C
 
 /** Only the leader writes the continuous backup, so the backup stops while a replica without the setting is the leader. */
 export function* unconfiguredContinuousBackup({ probed, leader }: ClusterOverview): Iterable<ClusterFinding> {
-  const figure = 'continuous-backups-count';
   const replicas = probed.flatMap(({ replica, examination }) =>
-    replica !== null && examination?.figures[figure] === 0 && examination.status.role !== 'learner' ? [replica] : [],
+    replica !== null && examination?.figures[CONTINUOUS_FIGURE] === 0 && examination.status.role !== 'learner' ? [replica] : [],
   );
-  if (replicas.length === 0 || !valuesOf(probed, figure).includes(1)) return;
+  if (replicas.length === 0 || !valuesOf(probed, CONTINUOUS_FIGURE).includes(1)) return;
   const isStopped = replicas.includes(leader);
   yield {
     severity: isStopped ? 'problem' : 'warning',

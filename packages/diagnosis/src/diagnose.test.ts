@@ -219,9 +219,21 @@ test.each([
   expect(diagnose(probed).find(({ name }) => name === 'no-spare' || name === 'single-replica')?.remedy).toMatch(expected);
 });
 
+test.each([
+  ['responds', responding(3, { role: 'leader', leader: 3, appliedIndex: 80 })],
+  ['did not respond at first', silent(3)],
+])('no remedy starts a new member that is the leader and %s', (_description, third) => {
+  const all = members(3).map((each) => (each.replica < 3 ? each : { ...each, voter: false, incarnation: '' }));
+  const followers = [1, 2].map((replica) => responding(replica, { role: 'follower', leader: 3, examination: { members: all } }));
+  const remedies = diagnose([...followers, third]).map(({ remedy }) => remedy);
+  expect(remedies).toContainEqual(expect.stringContaining('wait until the membership change'));
+  expect(remedies.join()).not.toContain('start');
+});
+
 describe('backups', () => {
   const hourMs = 3_600_000;
   const limit = { 'scheduled-backup-max-age-ms': 26 * hourMs };
+  const exposed = { 'exposed-hosts-count': 1 };
   const recorded = (hours: number): Examination['figures'] => ({ ...limit, 'scheduled-backup-age-ms': hours * hourMs });
   const waiting = (hours: number): Examination['figures'] => ({ ...limit, 'scheduled-backup-waiting-ms': hours * hourMs });
   const continuous = (count: number): Examination['figures'] => ({ 'continuous-backups-count': count });
@@ -232,6 +244,9 @@ describe('backups', () => {
     ['a backup that never ran, with a new leader', [waiting(0), waiting(27), {}], ['problem scheduled-backup-overdue']],
     ['a failed backup, with a new leader', [waiting(0), recorded(27), recorded(27)], ['problem scheduled-backup-overdue']],
     ['no continuous backup', [0, 0, 0].map(continuous), []],
+    ['no backup beyond loopback', [exposed, exposed, exposed], ['warning no-backup']],
+    ['a continuous backup beyond loopback', [1, 1, 1].map((count) => ({ ...exposed, ...continuous(count) })), []],
+    ['a scheduled backup beyond loopback', [exposed, exposed, { ...exposed, ...recorded(1) }], []],
     ['a leader without --backup-url', [0, 1, 1].map(continuous), ['problem backup-not-configured 1']],
     ['a follower without --backup-url', [1, 0, 1].map(continuous), ['warning backup-not-configured 2']],
   ])('diagnoses %s', (_description, replicas, expected) => {

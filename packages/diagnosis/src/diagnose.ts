@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@grove/wire';
-import { overdueScheduledBackup, unconfiguredContinuousBackup } from './backup-findings';
+import { missingBackup, overdueScheduledBackup, unconfiguredContinuousBackup } from './backup-findings';
 import { isResponding, type ProbedReplica } from './probed-replica';
 import { isBootstrapping, type ClusterFinding, type ClusterOverview } from './cluster-overview';
 import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
@@ -31,6 +31,7 @@ export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFindi
     ...unreachableReplicas(cluster),
     ...faultTolerance(cluster),
     ...ownFindings(cluster),
+    ...missingBackup(cluster),
     ...overdueScheduledBackup(cluster),
     ...unconfiguredContinuousBackup(cluster),
     ...lag(cluster),
@@ -129,7 +130,7 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
     const isRelayFailure = via !== undefined && each.status === null;
     const where = replica === null ? endpoint : isRelayFailure ? `this replica (queried through ${via})` : `the client port (${endpoint})`;
     const isAwaited = members.some((member) => member.replica === replica && !member.voter && member.incarnation === '');
-    if (isAwaited) {
+    if (isAwaited && replica !== leader) {
       yield {
         severity: 'warning',
         name: 'member-awaited',
@@ -185,7 +186,9 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
         remedy:
           silence.isMistake === true
             ? MISTAKE_REMEDY
-            : replica === null || isBootstrapping(cluster)
+            : replica === leader
+              ? 'the other replicas still follow it, so check the network path from here. If it has just stopped, check again after the election'
+              : replica === null || isBootstrapping(cluster)
               ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
               : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
         replicas,
@@ -232,10 +235,13 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
 }
 
 /** Returns the remedy for too few voters if members are already due to become voters, and null otherwise. */
-function joiningVotersRemedy({ members }: ClusterOverview): string | null {
+function joiningVotersRemedy({ members, probed, leader, caughtUp }: ClusterOverview): string | null {
   const joining = members.filter(({ voter, observer }) => !voter && observer !== true).map(({ replica }) => replica);
   if (joining.length === 0) return null;
-  return `start replica ${joining.join(', ')}, or wait if it is running. A new member needs an empty --data-dir, and becomes a voter after it has caught up`;
+  const running = [leader, ...caughtUp, ...probed.filter(isResponding).map(({ replica }) => replica)];
+  const absent = joining.filter((replica) => !running.includes(replica));
+  if (absent.length === 0) return 'wait until the membership change has finished; `grove member list` shows its state';
+  return `start replica ${absent.join(', ')}, or wait if it is running. A new member needs an empty --data-dir, and becomes a voter after it has caught up`;
 }
 
 /** Collects the findings that each replica reports about itself, and merges identical findings. */

@@ -55,12 +55,15 @@ test('new and replaced hosts inherit the further names and the settings, and a r
   expect([daysLeft('clients/admin/client'), daysLeft('hosts/a/peer')]).toEqual([2, 365]);
 });
 
-test('a renewal keeps the key and the names, ends with its CA, and reads files that an editor has saved', async () => {
+test('a renewal keeps the key and the names, cannot outlast its CA, and reads files that an editor has saved', async () => {
   await tls('init', 'a', 'b', '--name', 'lb', '--days', '1');
   for (const name of ['ca/peer-ca.key', 'hosts/a/peer.crt'])
     writeFileSync(file(name), `\ufeff${readFileSync(file(name), 'utf8').replaceAll('\n', ' \r\n')}`, 'utf16le');
   const [before, other] = [certificate('hosts/a/server'), certificate('hosts/b/peer')];
-  expect((await tls('renew', 'a', '--days', '99999')).code).toBe(0);
+  for (const command of [['renew', 'a'], ['host', 'c'], ['client', 'c']])
+    expect(await tls(...command, '--days', '3651')).toMatchObject({ code: 1, err: expect.stringContaining('pass --days 3650') as string });
+  expect([certificate('hosts/a/server').validTo, existsSync(file('hosts/c'))]).toEqual([before.validTo, false]);
+  expect((await tls('renew', 'a', '--days', '3650')).code).toBe(0);
   const after = certificate('hosts/a/server');
   expect([after.subjectAltName, after.publicKey.equals(before.publicKey)]).toEqual([before.subjectAltName, true]);
   expect([after.validTo, certificate('hosts/b/peer').validTo]).toEqual([certificate('ca/client-ca').validTo, other.validTo]);
@@ -71,6 +74,8 @@ test.each([
   ['init', '1=a'],
   ['init', '../a'],
   ['init', '*.a'],
+  ['init', 'a', '--name', '*.internal'],
+  ['init', 'a', '--name', 'a*.example.com'],
   ['init', '10.0.0.256'],
   ['init', ','],
   ['client', 'a,O=b'],

@@ -155,7 +155,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['access user password', 'bob'],
     ['access role add', 'readers user:bob'],
     ['access grant', '/m role:readers read'],
-    ['access deny', '/m user:bob'],
+    ['access deny', '/m user:bob --allow-missing'],
     ['access revoke', '/m role:readers'],
     ['access role remove', 'readers'],
     ['access close', ''],

@@ -89,7 +89,7 @@ test.each<[string, string[], RegExp, string[]]>([
   ['a grant on / to all', ['grant / world:anyone all'], /^no-isolation: .* write under \//, ['close']],
   [
     'a grant that a later denial overrides',
-    ['grant /a/b group:interns read', 'deny /a group:interns'],
+    ['grant /a/b group:interns read', 'deny /a group:interns --allow-missing'],
     /^rule-ineffective: .*overrides it/,
     ['revoke /a/b group:interns', 'revoke /a group:interns'],
   ],
@@ -172,20 +172,21 @@ test('rules that cannot work are refused, however they are written', async () =>
   const withRule = (rule: object): string => JSON.stringify({ ...(JSON.parse(out) as object), rules: [rule] });
   writeFileSync(file('mistake.json'), withRule({ path: '/keys', who: 'group:interns-*', deny: ['read'] }));
   writeFileSync(file('orphan.json'), withRule({ path: '/teams/a', who: 'group:a', allow: ['create'] }));
+  writeFileSync(file('users.json'), JSON.stringify({ ...(JSON.parse(out) as object), users: [{ name: 'nobody' }] }));
   writeFileSync(file('policy.json'), out);
   for (const [line, code, text] of [
     ['access apply DIR/mistake.json', 1, 'group:interns-* matches only'],
     ['access deny /keys/* user:alice', 1, 'a rule for /keys covers'],
     ['access deny /keys x509:CN=intern-*', 2, 'no wildcards'],
+    ['access deny /kyes group:interns', 1, 'nothing was changed: /kyes'],
+    ['access apply DIR/orphan.json', 1, 'nothing was changed: /teams'],
+    ['access apply DIR/users.json', 1, 'nothing was changed: nobody'],
     ['access role add team group:*', 1, 'no wildcards'],
     ['access init bob', 1, 'already exists'],
   ] as const)
     expect(await admin(line)).toEqual({ code, out: '', err: expect.stringContaining(text) as unknown });
   expect((await admin('access show --json')).out).toBe(out);
-  expect(await admin('access apply DIR/orphan.json')).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('create -p /teams') as unknown,
-  });
+  expect(await admin('access apply DIR/orphan.json --allow-missing')).toEqual({ code: 0, out: '', err: '' });
   expect(await admin('access apply DIR/policy.json')).toEqual({ code: 0, out: '', err: '' });
 });
 

@@ -88,6 +88,7 @@ describe('startReplica', () => {
   test('accepts settings, forwards its log, and optionally serves ZooKeeper clients', async () => {
     const lines: string[] = [];
     const options: ClusterOptions = { zooKeeper: true, settings: { 'data-max-bytes': 10 }, log: (line) => lines.push(line) };
+    await expect(startReplica({ zookeeper: true } as never)).rejects.toThrow('unknown option zookeeper');
     grove = await startReplica(options);
     expect(grove.zooKeeper).toMatch(/^127\.0\.0\.1:\d+$/);
     expect(lines.join('\n')).toMatch(/^[0-9:.]+ 1 {2}listening /m);

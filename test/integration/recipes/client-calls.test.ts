@@ -163,7 +163,7 @@ test.each(['follower', 'leader'] as const)('a frozen %s delays watchers by at mo
   const path = `/frozen-${role}`;
   await using writer = await api.connect({ endpoints: others });
   await using grove = await connectRecipes(options);
-  await using stream = api.watchStream(path, options);
+  await using stream = api.watchStream(path, { endpoints: options.endpoints });
   await stream.live();
   const [cache, discovery, leadership] = [await grove.cache(path), await grove.discover(path), await electedElsewhere(others, path)];
   const elected = grove.elect(`${path}-election`, () => undefined);

@@ -81,7 +81,7 @@ test('--break-locks and --force release a lock at once', async () => {
 
   const id = String(holder.client.sessionId);
   const closed = await operate('--json', 'session', 'close', '--force', id);
-  expect(closed).toMatchObject({ code: 0, err: expect.stringContaining('fencing tokens') as unknown });
+  expect(closed).toMatchObject({ code: 0 });
   expect(JSON.parse(closed.out)).toEqual({ session: Number(id), closed: true });
   await until('the holder notices', 5_000, () => !second.isHeld);
   expect(await operate('session', 'close', id)).toMatchObject({ code: 1, err: expect.stringContaining('does not exist') as unknown });

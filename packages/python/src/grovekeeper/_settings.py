@@ -274,7 +274,8 @@ def _read_text(file: File) -> str:
     try:
         text = Path(file).read_bytes().decode("utf-8-sig").strip()
     except UnicodeDecodeError:
-        raise ValueError(f"{file} is not a text file; save it as UTF-8") from None
+        remedy = "convert PKCS #12 to PEM with `openssl pkcs12 -nodes`, or else save it as UTF-8"
+        raise ValueError(f"{file} is not a text file; {remedy}") from None
     if not text:
         raise ValueError(f"{file} is empty")
     return text

@@ -21,3 +21,7 @@ export function decodeTextFile(bytes: Uint8Array): string | null {
     return null;
   }
 }
+
+/** Follows the name of a certificate or key file that is not text. Such a file is usually binary, so saving it as UTF-8 would destroy it. */
+export const NOT_PEM_TEXT =
+  'is not a PEM file. Convert PKCS #12 (.p12, .pfx) with `openssl pkcs12 -in FILE -out NEW` and `-clcerts -nokeys` for the certificate, `-nocerts -nodes` for the key, or `-cacerts -nokeys` for the CA. Convert DER with `openssl x509 -inform der -in FILE`, or `openssl pkey` for a key, and JKS to PKCS #12 with `keytool -importkeystore`. If it is PEM in another encoding, save it as UTF-8';

@@ -1,9 +1,9 @@
-import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, changePolicy, readPolicy, type AccessPolicy, type GroveClient } from '@grove/client';
 import { inParallel } from '@grove/subtree';
-import { parentOf, type AccessRule } from '@grove/wire';
+import { parentOf, policyMistakes } from '@grove/wire';
 import { withClient, type Context } from './context';
 import { CliError } from '../errors/cli-error';
-import { commandLine } from '../output/command-line';
+import { pathList } from '../output/path-lists';
 
 const READS_AT_A_TIME = 128;
 
@@ -30,50 +30,46 @@ export function withPolicy<T>(
   });
 }
 
-/** Updates the policy with the fields that `change` returns. Warns about new rules whose paths do not exist yet. */
-export function editPolicy(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
+export interface RuleOptions {
+  readonly allowMissing?: boolean;
+}
+
+/** Updates the policy with the fields that `change` returns. A command that can add rules passes its options. */
+export function editPolicy(
+  context: Context,
+  change: (policy: AccessPolicy) => Partial<AccessPolicy>,
+  { allowMissing }: RuleOptions = { allowMissing: true },
+): Promise<void> {
+  const changed = (before: AccessPolicy): AccessPolicy => ({ ...before, ...change(before) });
   return withPolicy(context, async (client) => {
-    let newRules: readonly AccessRule[] = [];
-    let rules: readonly AccessRule[] = [];
-    await changePolicy(client, (before) => {
-      const after = { ...before, ...change(before) };
-      const known = new Set(before.rules.map((rule) => JSON.stringify(rule)));
-      rules = after.rules;
-      newRules = rules.filter((rule) => !known.has(JSON.stringify(rule)));
-      return after;
-    });
-    for (const warning of await missingParents(client, newRules, rules)) context.terminal.note(`warning: ${warning}`);
-    if (!context.terminal.showsHints) return;
-    for (const path of await missing(
-      client,
-      newRules.flatMap((rule) => (rule.deny === undefined ? [] : rule.path)),
-    ))
-      context.terminal.hint(`${path} does not exist yet. If the path is misspelled, its denial protects nothing.`);
+    if (allowMissing !== true) {
+      const { policy } = await readPolicy(client);
+      await requirePaths(client, policy, changed(policy));
+    }
+    await changePolicy(client, changed);
   });
 }
 
-async function missing(client: GroveClient, paths: readonly string[]): Promise<string[]> {
-  const found: string[] = [];
-  await inParallel([...new Set(paths)], READS_AT_A_TIME, async (path) => {
-    // The change may have removed the caller's own permissions.
-    if ((await client.exists(path).catch(() => undefined)) === null) found.push(path);
+/** Throws if a new rule needs a znode that does not exist. A misspelled denial protects nothing, and a grantee cannot create a parent. */
+async function requirePaths(client: GroveClient, before: AccessPolicy, after: AccessPolicy): Promise<void> {
+  // `changePolicy` names these more specific causes.
+  if (policyMistakes(after, before).length > 0) return;
+  const known = neededPaths(before);
+  const missing: string[] = [];
+  await inParallel([...neededPaths(after)].filter((path) => !known.has(path)), READS_AT_A_TIME, async (path) => {
+    if ((await client.exists(path, { consistency: 'linearizable' })) === null) missing.push(path);
   });
-  return found.sort();
+  if (missing.length > 0)
+    throw new CliError(
+      `a new rule needs a znode that does not exist, so nothing was changed: ${pathList(missing.sort())}; correct the path, create it with \`grove create -p\`, or pass --allow-missing`,
+    );
 }
 
-/** Describes the grants whose grantee cannot create the granted path, because it may not create the missing parent. */
-async function missingParents(client: GroveClient, grants: readonly AccessRule[], rules: readonly AccessRule[]): Promise<string[]> {
-  const allowsCreate = ({ allow }: AccessRule): boolean => allow?.includes('create') === true;
-  const creators = new Set(rules.filter(allowsCreate).map(({ who, path }) => `${who}\n${path}`));
-  const mayCreate = (who: string, path: string): boolean =>
-    creators.has(`${who}\n${path}`) || (path !== '/' && mayCreate(who, parentOf(path)));
-  const needingParents = grants.filter((rule) => allowsCreate(rule) && !mayCreate(rule.who, parentOf(rule.path)));
-  const parents = await missing(
-    client,
-    needingParents.map(({ path }) => parentOf(path)),
-  );
-  return parents.map(
-    (parent) =>
-      `${parent} does not exist, and a grant below it does not allow creating it; create it with \`${commandLine(['grove', 'create', '-p', parent])}\``,
-  );
+/** Returns the denied paths, and the parents of granted paths that their grantees may not create. */
+function neededPaths({ rules }: AccessPolicy): Set<string> {
+  const grants = rules.filter(({ allow }) => allow?.includes('create') === true);
+  const creators = new Set(grants.map(({ who, path }) => `${who}\n${path}`));
+  const mayCreate = (who: string, path: string): boolean => creators.has(`${who}\n${path}`) || (path !== '/' && mayCreate(who, parentOf(path)));
+  const parents = grants.filter(({ who, path }) => !mayCreate(who, parentOf(path))).map(({ path }) => parentOf(path));
+  return new Set([...rules.flatMap(({ path, deny = [] }) => (deny.length > 0 ? path : [])), ...parents]);
 }

@@ -16,7 +16,8 @@ test.each([
 });
 
 test('rejects a file that is not PEM', () => {
-  expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is not a PEM file.*-inform der.*base64 -d/);
+  expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is not a PEM file.*openssl pkcs12.*-inform der/);
+  expect(() => pemOfFile(Buffer.from('LS0tLS1CRUdJT'), 'ca.crt')).toThrow('base64 -d');
 });
 
 test.each([

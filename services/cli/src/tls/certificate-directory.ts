@@ -6,9 +6,9 @@ import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CliError } from '../errors/cli-error';
-import { textOfFile } from '../input/text-file';
+import { pemOfFile, textOfFile } from '../input/text-file';
 import { commandLine } from '../output/command-line';
-import { createAuthority, expiryOf, issue, keyHashOf, namesOf, renew, type KeyPair } from './certificates';
+import { DAY_MS, createAuthority, expiryOf, issue, keyHashOf, lifetimeDaysOf, namesOf, renew, type KeyPair } from './certificates';
 
 /** The client whose certificate the printed settings make a superuser. */
 export const ADMIN_CLIENT = 'admin';
@@ -51,8 +51,18 @@ function readAuthority(stem: string): KeyPair {
   return { cert, key };
 }
 
+/** A certificate ends with its CA at the latest, so a longer lifetime would be cut short. A started day counts. */
+function requireLifetime({ cert }: KeyPair, days: number): void {
+  const expiry = expiryOf(cert);
+  const daysLeft = Math.ceil((expiry.getTime() - Date.now()) / DAY_MS);
+  if (days > daysLeft)
+    throw new CliError(
+      `the CA expires on ${expiry.toISOString().slice(0, 10)}, so no certificate was issued for ${days} days; pass --days ${daysLeft}, or rotate the CAs (see docs/operations/tls.md)`,
+    );
+}
+
 export function readCertificate(file: string): { readonly pem: string; readonly certificate: X509Certificate } {
-  const text = readLines(file);
+  const text = Buffer.from(pemOfFile(readFileSync(file), file));
   const certificate = parsed(file, 'a certificate', () => new X509Certificate(text));
   return { pem: certificate.toString(), certificate };
 }
@@ -82,6 +92,7 @@ export interface HostOptions {
 }
 
 export async function hostFiles({ peer, client }: Authorities, host: string, { names, days, settings }: HostOptions): Promise<Files> {
+  for (const authority of [peer, client]) requireLifetime(authority, days);
   const request = { commonName: REPLICA_COMMON_NAME, names: [...new Set([host, ...names])], days };
   const serverNames = [...new Set([...request.names, ...LOOPBACK_NAMES])];
   const at = `hosts/${host}`;
@@ -107,6 +118,7 @@ export function replicaSettings(directory: string): Settings {
 }
 
 export async function clientFiles({ client }: Authorities, name: string, days: number): Promise<Files> {
+  requireLifetime(client, days);
   const pair = await issue(client, { commonName: name, names: [], usages: ['clientAuth'], days });
   return { ...pairFiles(`clients/${name}/client`, pair), [`clients/${name}/ca.crt`]: client.cert };
 }
@@ -199,7 +211,9 @@ export async function renewedFiles(directory: string, days: number | undefined, 
       throw new CliError(
         `${join(directory, name)} was issued by another CA, so nothing was renewed; replace it with \`grove tls ${name.startsWith('hosts') ? 'host' : 'client'} --force\``,
       );
-    files[name] = await renew(authority, pem, days);
+    const lifetime = days ?? lifetimeDaysOf(pem);
+    requireLifetime(authority, lifetime);
+    files[name] = await renew(authority, pem, lifetime);
   }
   return files;
 }

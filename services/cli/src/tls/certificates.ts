@@ -82,15 +82,16 @@ export async function issue(authority: KeyPair, { commonName, names, usages, day
   return { key, cert: await signWith(authority, { subject: `CN=${commonName}`, publicKey, extensions }, days) };
 }
 
-/** Returns a certificate with the same key, names and usages, and a new validity period. By default, that is as long as the old one. */
-export function renew(authority: KeyPair, cert: string, days?: number): Promise<string> {
-  const { subjectName: subject, publicKey, extensions, notBefore, notAfter } = new X509Certificate(cert);
+/** Returns a certificate with the same key, names and usages, and a new validity period. */
+export function renew(authority: KeyPair, cert: string, days: number): Promise<string> {
+  const { subjectName: subject, publicKey, extensions } = new X509Certificate(cert);
   const kept = extensions.filter((extension) => !(extension instanceof AuthorityKeyIdentifierExtension));
-  return signWith(
-    authority,
-    { subject, publicKey, extensions: kept },
-    days ?? Math.round((notAfter.getTime() - notBefore.getTime()) / DAY_MS),
-  );
+  return signWith(authority, { subject, publicKey, extensions: kept }, days);
+}
+
+export function lifetimeDaysOf(cert: string): number {
+  const { notBefore, notAfter } = new X509Certificate(cert);
+  return Math.round((notAfter.getTime() - notBefore.getTime()) / DAY_MS);
 }
 
 export function namesOf(cert: string): string[] {

@@ -18,9 +18,10 @@ function parseHost(text: string, allowsWildcard: boolean): string {
     .replace(/^\[(.*)\]$/, '$1')
     .replace(/\.$/, '');
   if (isIP(host) === 6 && URL.canParse(`//[${host}]`, 'http://x')) return new URL(`http://[${host}]`).hostname.slice(1, -1);
-  if (isIP(host) === 4 || HOST_NAME.test(allowsWildcard ? host.replace(/^\*\./, '') : host)) return host;
+  // Clients reject a wildcard that only one label follows.
+  if (isIP(host) === 4 || HOST_NAME.test(allowsWildcard ? host.replace(/^\*\.(?=.+\.)/, '') : host)) return host;
   const remedy = host.includes('*')
-    ? 'give a wildcard such as *.example.com with --name'
+    ? 'only --name accepts a wildcard, as a whole first label that at least two labels follow, as in *.example.com'
     : 'give only the name or address, without a port or replica ID, as in host1.example.com or 10.0.0.1';
   throw usageError(`"${text}" is not a host name or an IP address; ${remedy}`);
 }

@@ -2,7 +2,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { allowsKeyUsage, secretFileMistake, trustAnchors } from '@grove/http2';
-import { NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { NOT_PEM_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
 import { parseCertificates, normalizePem } from './pem';
@@ -96,8 +96,7 @@ function read(flag: string, file: string): Buffer {
 export function pemOf(flag: string, file: string, bytes: Buffer): Buffer {
   const pem = normalizePem(bytes);
   if (pem !== null) return pem;
-  const conversion = flag.endsWith('-key') ? conversionRemedy('pkey', '-nocerts -nodes') : conversionRemedy('x509', '-nokeys');
-  throw new ConfigurationError(`${flag}: '${file}' ${NOT_TEXT}. ${conversion}.`);
+  throw new ConfigurationError(`${flag}: '${file}' ${NOT_PEM_TEXT}.`);
 }
 
 /** Parses a PEM file. Throws unless it contains at least one certificate. */
@@ -113,25 +112,21 @@ function certificateRemedy(flag: string, pem: Buffer): string {
   if (pem.includes('PRIVATE KEY'))
     return `It holds a private key, which belongs in ${flag.replace(/\w+$/, 'key')}; name the certificate here`;
   if (pem.includes('CERTIFICATE REQUEST')) return 'It holds a signing request; use the certificate that the CA issued for it';
-  return formatRemedy(pem, 'x509', '-nokeys');
+  return formatRemedy(pem);
 }
 
 function keyRemedy(name: string, pem: Buffer): string {
   if (pem.includes('ENCRYPTED')) return 'The key has a passphrase; remove it with `openssl pkey -in FILE -out NEW`';
   if (!pem.includes('PRIVATE KEY') && /CERTIFICATE|PUBLIC KEY/.test(pem.toString('latin1')))
     return `It holds a certificate or a public key; name the private key of --${name}-cert here`;
-  return formatRemedy(pem, 'pkey', '-nocerts -nodes');
+  return formatRemedy(pem);
 }
 
-function formatRemedy(pem: Buffer, derCommand: string, pkcs12Options: string): string {
+function formatRemedy(pem: Buffer): string {
   if (pem.toString('latin1').trim() === '') return 'The file is empty; copy it again from its source';
   if (pem.includes('-----BEGIN')) return 'The file is incomplete or holds another kind of PEM block; copy it again from its source';
   if (pem.includes('LS0tLS1CRUdJT')) return 'The file is base64-encoded; decode it with `base64 -d`';
-  return conversionRemedy(derCommand, pkcs12Options);
-}
-
-function conversionRemedy(derCommand: string, pkcs12Options: string): string {
-  return `Convert DER with \`openssl ${derCommand} -inform der -in FILE\`, PKCS #12 with \`openssl pkcs12 ${pkcs12Options} -in FILE\`, and JKS to PKCS #12 with \`keytool -importkeystore\``;
+  return `The file ${NOT_PEM_TEXT}`;
 }
 
 /**

@@ -6,6 +6,7 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import type { Core } from '../seam';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
+import { isLoopback } from '../configuration/listen-host';
 import { evaluateFindings, type HealthInputs, type ReplicaFinding } from './findings';
 import { buildFigures } from './figures';
 import { unfinishedMove } from './move-finding';
@@ -68,6 +69,7 @@ export class DiagnosticsCollector {
   private backupFigures(): Readonly<Record<string, number>> {
     const scheduled = this.backups.scheduled?.age();
     return {
+      'exposed-hosts-count': isLoopback(this.core.configuration.listenHost) ? 0 : 1,
       'continuous-backups-count': this.backups.continuous === null ? 0 : 1,
       ...(scheduled !== undefined && {
         'scheduled-backup-max-age-ms': scheduled.maxAgeMs,

@@ -109,7 +109,7 @@ function rejected(headers: Headers): DialFailure {
 
 export function certificateRemedy(code: string, host: string): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return `add ${host} to the subject alternative names of the peer's --peer-tls-cert, or use one of its names in --members`;
+    return `add ${host} to the subject alternative names of the peer's --peer-tls-cert, or use a matching name in --members (a wildcard matches exactly one label, and at least two labels must follow it)`;
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID')
     return "renew the peer's --peer-tls-cert, or correct this machine's clock";
   if (code === 'INVALID_PURPOSE') return "issue the peer's --peer-tls-cert for both server and client authentication";

@@ -43,7 +43,6 @@ function environmentOptions(): Pick<RecipesOptions, 'endpoints' | 'auth'> {
 
 function connect({ user, password = '', token, ...options }: ConnectArguments): Promise<Recipes> {
   return connectRecipes({
-    // The `pipeline` call stands for an explicit pipeline, which is strict in the other clients.
     ...options,
     ...(options.endpoints.length === 0 && environmentOptions()),
     ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),

@@ -64,6 +64,8 @@ The file uses the format that "grove access show --json" prints. Users and revok
    "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
 
 const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;
+const allowShort = ['--allow-short-password', 'accept a password of fewer than 16 characters'] as const;
+const allowMissing = ['--allow-missing', 'accept a denied path, or the parent of a granted path, that does not exist yet'] as const;
 const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
 
 export function addAccessCommands(parent: Command, toAction: ToAction): void {
@@ -81,15 +83,16 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   )
     .option('--open', 'let all clients keep their access until grove access close')
     .option(...passwordFile)
+    .option(...allowShort)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
-  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', identityHelp);
+  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).option(...allowMissing).addHelpText('after', identityHelp);
   add(
     access,
     'deny <path> <identity> [permissions]',
     'deny permissions (default: all) on a subtree, overriding any grant',
     deny,
-  ).addHelpText('after', identityHelp);
+  ).option(...allowMissing).addHelpText('after', identityHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(
     access,
@@ -105,7 +108,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     'apply <file>',
     'atomically replace all roles and rules with those in a JSON file (use - for stdin)',
     applyPolicy,
-  ).addHelpText('after', applyHelp);
+  ).option('--allow-missing', 'accept rules for znodes that do not exist yet, and listed users that do not exist').addHelpText('after', applyHelp);
   add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
     '--force',
     'confirm that you want to delete the policy and all users',
@@ -114,9 +117,11 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   const user = access.command('user').description('manage users that authenticate with a password');
   add(user, 'add <name>', 'create a user', addUser)
     .option(...passwordFile)
+    .option(...allowShort)
     .option('--sasl', SASL);
   add(user, 'password <name>', "change a user's password, and end the user's sessions and streams", setPassword)
     .option(...passwordFile)
+    .option(...allowShort)
     .option('--keep-sessions', 'keep the sessions and streams that used the old password, for a planned rotation')
     .option('--sasl', SASL)
     .option('--no-sasl', 'disable SASL authentication for the user');

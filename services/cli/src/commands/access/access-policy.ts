@@ -4,7 +4,7 @@ import { bytesOfFile, type Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
-import { editPolicy, withPolicy } from '../../client/policy-edit';
+import { editPolicy, withPolicy, type RuleOptions } from '../../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
 
@@ -88,20 +88,20 @@ export async function showPolicy(context: Context): Promise<void> {
   }
 }
 
-export async function applyPolicy(context: Context, file: string): Promise<void> {
+export async function applyPolicy(context: Context, file: string, options: RuleOptions): Promise<void> {
   const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
   const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [], revoked: undefined } : value);
   if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
   const listed = userNamesIn(value, file);
-  let absent: readonly string[] = [];
-  await editPolicy(context, ({ users }) => {
-    absent = listed.filter((name) => !users.some((user) => user.name === name));
+  const change = ({ users }: AccessPolicy): AccessPolicy => {
+    const absent = listed.filter((name) => !users.some((user) => user.name === name)).join(', ');
+    if (absent !== '' && options.allowMissing !== true)
+      throw new CliError(
+        `${file} lists users that do not exist, so nothing was changed: ${absent}; add them with \`grove access user add\`, or pass --allow-missing`,
+      );
     return { ...parsed, users };
-  });
-  if (absent.length > 0)
-    context.terminal.note(
-      `"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`,
-    );
+  };
+  await editPolicy(context, change, options);
 }
 
 /**

@@ -1,13 +1,13 @@
 import { rightNames, type AccessRule, type RightName } from '@grove/wire';
 import { checkPath, type Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
-import { editPolicy } from '../../client/policy-edit';
+import { editPolicy, type RuleOptions } from '../../client/policy-edit';
 
 export const grant = ruleAdder('allow');
 export const deny = ruleAdder('deny');
 
 function ruleAdder(effect: 'allow' | 'deny') {
-  return (context: Context, path: string, identity: string, text = 'all'): Promise<void> => {
+  return (context: Context, path: string, identity: string, text = 'all', options: RuleOptions = {}): Promise<void> => {
     checkPath(path);
     checkIdentity(identity);
     const permissions = parsePermissions(text);
@@ -15,7 +15,7 @@ function ruleAdder(effect: 'allow' | 'deny') {
       const before = rules.find((rule) => rule.path === path && rule.who === identity);
       const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
       return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
-    });
+    }, options);
   };
 }
 

@@ -6,8 +6,11 @@ import { json } from '../../output/format';
 import { editPolicy, withPolicy } from '../../client/policy-edit';
 import { textOfFile } from '../../input/text-file';
 
+const PASSWORD_LENGTH_MIN = 16;
+
 export interface PasswordOptions {
   readonly passwordFile?: string;
+  readonly allowShortPassword?: boolean;
   readonly sasl?: boolean;
 }
 
@@ -18,7 +21,7 @@ export interface PasswordOptions {
 export async function withPassword(
   { terminal, output }: Context,
   name: string,
-  { passwordFile: file }: PasswordOptions,
+  { passwordFile: file, allowShortPassword }: PasswordOptions,
   store: (password: string) => Promise<void>,
 ): Promise<void> {
   if (file !== undefined) {
@@ -26,7 +29,10 @@ export async function withPassword(
     const password = textOfFile(bytes, `--password-file: ${file}`).trim();
     if (password === '' || /[\r\n]/.test(password))
       throw usageError(`--password-file: ${file} must contain only the password, on one line`);
-    if (password.length < 16) terminal.hint('This password is short, and logins have no lockout. Omit --password-file to generate one.');
+    if (password.length < PASSWORD_LENGTH_MIN && allowShortPassword !== true)
+      throw usageError(
+        `the password has fewer than ${PASSWORD_LENGTH_MIN} characters, and logins have no lockout; omit --password-file to generate one, or pass --allow-short-password`,
+      );
     return store(password);
   }
   const password = randomBytes(16).toString('hex');

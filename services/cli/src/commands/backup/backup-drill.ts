@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { whyEmpty } from '@grove/backup';
 import { connect } from '@grove/client';
 import { withRecoveredReplica } from '@grove/local-cluster';
 import { UNIT_MS } from '@grove/wire';
 import { compareRestored } from './compare-restored';
 import type { SourceOptions } from './continuous-source';
-import { warnIfEmpty } from './load-backup';
 import { loadNewest } from './newest-backup';
 import type { NewestBackup } from './newest-backup';
 import { interruptSignal, unlessInterrupted } from '../../client/context';
@@ -18,6 +18,7 @@ import { Progress } from '../../output/progress';
 export interface DrillOptions extends SourceOptions {
   /** In milliseconds. */
   readonly maxAge?: number;
+  readonly allowEmpty?: boolean;
 }
 
 /** The default limits, which suit a nightly backup file and a continuous backup with default settings. */
@@ -32,6 +33,8 @@ export async function drillBackup(context: Context, source: string, options: Dri
   const nowMs = Date.now();
   const newest = await loadNewest(context, source, options);
   const { cluster, clusterUuid = null, zxid, znodes, savedMs } = newest.state.header;
+  const emptiness = options.allowEmpty === true ? null : whyEmpty(znodes);
+  if (emptiness !== null) throw new CliError(`${emptiness}. To accept it, pass --allow-empty`);
   const ageMs = nowMs - savedMs;
   const maxAgeMs = options.maxAge ?? (newest.isContinuous ? CONTINUOUS_AGE_MS_MAX : FILE_AGE_MS_MAX);
   const { recoverySeconds, compared } = await restoreAndCompare(context, newest);
@@ -53,7 +56,6 @@ export async function drillBackup(context: Context, source: string, options: Dri
     );
     if (problem === null) terminal.out('the drill passed\n');
   }
-  await warnIfEmpty(context, znodes);
   if (problem !== null) terminal.note(colored('red', 'grove:'), ` the drill failed: ${problem}`);
   return problem === null ? 0 : 1;
 }

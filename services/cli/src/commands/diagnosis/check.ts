@@ -12,9 +12,9 @@ import type { Piece } from '../../output/piece';
 
 const POLL_INTERVAL_MS = 100;
 /** These findings describe the configuration, which may be deliberate, and not the cluster's health. */
-const SECURITY_FINDINGS: ReadonlySet<string> = new Set([
+const CONFIGURATION_FINDINGS: ReadonlySet<string> = new Set([
   ...['no-tls', 'plaintext-allowed', 'no-access-control', 'anonymous-allowed', 'no-isolation', 'rule-ineffective'],
-  ...['no-superuser', 'superuser-password-weak', 'no-audit-log', 'no-quotas', 'backup-unencrypted'],
+  ...['no-superuser', 'superuser-password-weak', 'no-audit-log', 'no-quotas', 'no-backup', 'backup-unencrypted'],
 ]);
 
 /** Prints the cluster's health findings. Returns exit code 1 if any finding has the severity `problem`. */
@@ -51,7 +51,9 @@ async function pollCluster(context: Context): Promise<ClusterOverview> {
   requireSuperuser(context, probed);
   const committed = highestCommitIndex(probed);
   const behind = (): readonly Lag[] => laggingReplicas(probed, committed);
-  const again = async (each: ProbedReplica): Promise<ProbedReplica> => (isResponding(each) ? probeAgain(context, each) : each);
+  // A replica that was still starting at the first poll may have become the leader since.
+  const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
+    isResponding(each) || (each.replica === overviewOf(probed).leader && each.silence?.kind === 'down') ? probeAgain(context, each) : each;
   const untilMs = Date.now() + Math.min(PROBE_TIMEOUT_MS, context.timeoutMs);
   // If any replica failed to respond, poll at least once more. That replica may have been the leader, and the remaining replicas may have
   // elected a new leader since the first poll.
@@ -76,7 +78,7 @@ function piecesOf({ severity, name, replicas, problem, remedy }: ClusterFinding)
 
 function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding[]): string {
   const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
-  const verdict = findings.every(({ name }) => SECURITY_FINDINGS.has(name)) ? 'healthy: ' : '';
+  const verdict = findings.every(({ name }) => CONFIGURATION_FINDINGS.has(name)) ? 'healthy: ' : '';
   return `${verdict}${replicaCountText(cluster)}, ${leader}\n`;
 }
 

@@ -32,7 +32,7 @@ Checks for:
   - clock skew, expiring certificates, and missing TLS or access control
   - quotas, sessions, watches and connections near their limits
   - replicas that run different versions, and a feature level that can be raised (see \`grove member raise\`)
-  - backups that are out of date, if the replicas have --backup-url or --scheduled-backup-max-age-hours
+  - backups that are out of date, or not configured (--backup-url or --scheduled-backup-max-age-hours)
 
 Each finding has a stable name for scripts, a remedy and a severity:
   PROBLEM  something is failing now

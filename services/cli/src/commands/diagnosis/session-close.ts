@@ -8,7 +8,6 @@ import type { Context } from '../../client/context';
 import { policyUserOf, sessionsOfUser } from '../../diagnostics/sessions-of-user';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
-import { FENCING_WARNING } from '../../output/help-constants';
 import { changeUser } from '../access/access-users';
 import { everySession } from './sessions';
 
@@ -27,7 +26,6 @@ export async function closeSession(
   if ((await unlessInterrupted(terminal, closeSessions(context, endpoint, [sessionId], force))) === 0)
     throw new CliError(`session ${sessionId} does not exist; list the open sessions with \`grove sessions\``);
   terminal.out(output === 'json' ? json({ session: sessionId, closed: true }) : `closed session ${sessionId}\n`);
-  if (force) terminal.note(`grove: warning: ${FENCING_WARNING}`);
 }
 
 async function closeSessionsOf(context: Context, user: string, force: boolean): Promise<void> {
@@ -42,7 +40,6 @@ async function closeSessionsOf(context: Context, user: string, force: boolean): 
   await closeSessions(context, endpoint, ids, force);
   const summary = `closed ${ids.length} ${ids.length === 1 ? 'session' : 'sessions'} of ${user}\n`;
   terminal.out(output === 'json' ? json({ user, sessions: ids, closed: true }) : summary);
-  if (force && ids.length > 0) terminal.note(`grove: warning: ${FENCING_WARNING}`);
 }
 
 /**

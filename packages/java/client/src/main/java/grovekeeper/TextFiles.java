@@ -31,7 +31,8 @@ final class TextFiles {
             }
             return text;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(setting + ": " + file + " is not UTF-8 text; save it as UTF-8", e);
+            String remedy = "convert PKCS #12 to PEM with `openssl pkcs12 -nodes`, or else save it as UTF-8";
+            throw new IllegalArgumentException(setting + ": " + file + " is not UTF-8 text; " + remedy, e);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     setting + ": cannot read " + file + "; check its path and permissions", e);
