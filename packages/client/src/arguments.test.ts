@@ -45,7 +45,7 @@ test.each<[string, unknown[], string]>([
   ['onState', [undefined], 'listener must be a function'],
   ['setQuota', ['/a', 100], 'options must be an object'],
   ['multi', [[{ type: 'set', path: '/a', data: 'new' }]], 'type must be'],
-  ['multi', [[{ type: 'delete', path: '/a', Version: 7 }]], 'did you mean version'],
+  ['multi', [[{ type: 'delete', path: '/a', Version: 7 }]], 'unknown option Version'],
   ['multi', [[{ type: 'create', path: '/b', data: '', ephemeral: true }]], "kind: 'ephemeral'"],
   ['multi', [[{ type: 'create', path: '/b', data: '', kind: 'EPHEMERAL' }]], 'kind must be'],
   ['multi', [[{ type: 'delete', path: '/a', expectedVersion: 7 }]], 'unknown option expectedVersion'],

@@ -24,8 +24,7 @@ export class SessionAuth {
   ) {}
 
   add(scheme: string, credential: Auth['credential'], options: AbortOptions): Promise<void> {
-    if (typeof credential !== 'function')
-      return this.send({ scheme, credential }, options, () => this.remember({ scheme, credential }));
+    if (typeof credential !== 'function') return this.send({ scheme, credential }, options, () => this.remember({ scheme, credential }));
     if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential }, options);
     if (scheme === 'password' || scheme === 'digest') return this.sendPassword({ scheme, credential }, options);
     const message = 'a credential function is supported only for the schemes bearer, password and digest';

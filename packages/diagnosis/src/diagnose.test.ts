@@ -215,7 +215,9 @@ test.each([
   [1, true, /grove member add/],
 ])('with %i voters, more voters are advised only if the other members are observers (%s)', (voters, observer, expected) => {
   const all = members(3).map((each) => (each.replica <= voters ? each : { ...each, voter: false, observer, incarnation: '' }));
-  const probed = all.map(({ replica, voter }) => (voter ? responding(replica, { examination: { members: all } }) : silent(replica)));
+  const probed = all.map(({ replica, voter }) =>
+    voter ? responding(replica, { examination: { members: all, inStep: [] } }) : silent(replica),
+  );
   expect(diagnose(probed).find(({ name }) => name === 'no-spare' || name === 'single-replica')?.remedy).toMatch(expected);
 });
 

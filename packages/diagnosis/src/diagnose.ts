@@ -189,8 +189,8 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
             : replica === leader
               ? 'the other replicas still follow it, so check the network path from here. If it has just stopped, check again after the election'
               : replica === null || isBootstrapping(cluster)
-              ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
-              : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
+                ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
+                : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
         replicas,
       };
     }

@@ -154,6 +154,9 @@ const (
 	// A later write of the session was applied before this read was resent, and the replica cannot read the state from
 	// before that write. The session is intact. Read again for the current value.
 	ErrorCode_ERROR_CODE_READOVERTAKEN ErrorCode = -1008
+	// A restore left znodes unrestored, or the access policy can hide a part of its subtree. Its other writes remain.
+	// Correct the cause and repeat the call, or set `allow_partial`.
+	ErrorCode_ERROR_CODE_INCOMPLETE ErrorCode = -1009
 )
 
 // Enum value maps for ErrorCode.
@@ -195,6 +198,7 @@ var (
 		-1006: "ERROR_CODE_WRONGCLUSTER",
 		-1007: "ERROR_CODE_LOCKEXPIRED",
 		-1008: "ERROR_CODE_READOVERTAKEN",
+		-1009: "ERROR_CODE_INCOMPLETE",
 	}
 	ErrorCode_value = map[string]int32{
 		"ERROR_CODE_UNSPECIFIED":                  0,
@@ -233,6 +237,7 @@ var (
 		"ERROR_CODE_WRONGCLUSTER":                 -1006,
 		"ERROR_CODE_LOCKEXPIRED":                  -1007,
 		"ERROR_CODE_READOVERTAKEN":                -1008,
+		"ERROR_CODE_INCOMPLETE":                   -1009,
 	}
 )
 
@@ -8750,7 +8755,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x11max_pending_bytes\x18\x15 \x01(\x03R\x0fmaxPendingBytes\x12-\n" +
 	"\x13max_acl_bytes_asked\x18\x16 \x01(\x05R\x10maxAclBytesAsked\x12\x1d\n" +
 	"\n" +
-	"cluster_id\x18\x17 \x01(\tR\tclusterId*\x83\v\n" +
+	"cluster_id\x18\x17 \x01(\tR\tclusterId*\xa7\v\n" +
 	"\tErrorCode\x12\x1a\n" +
 	"\x16ERROR_CODE_UNSPECIFIED\x10\x00\x12,\n" +
 	"\x1fERROR_CODE_RUNTIMEINCONSISTENCY\x10\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01\x12)\n" +
@@ -8787,7 +8792,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x17ERROR_CODE_DATATOOLARGE\x10\x93\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12$\n" +
 	"\x17ERROR_CODE_WRONGCLUSTER\x10\x92\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12#\n" +
 	"\x16ERROR_CODE_LOCKEXPIRED\x10\x91\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12%\n" +
-	"\x18ERROR_CODE_READOVERTAKEN\x10\x90\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
+	"\x18ERROR_CODE_READOVERTAKEN\x10\x90\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12\"\n" +
+	"\x15ERROR_CODE_INCOMPLETE\x10\x8f\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
 	"\bNodeKind\x12\x19\n" +
 	"\x15NODE_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14NODE_KIND_PERSISTENT\x10\x01\x12\x17\n" +

@@ -1405,6 +1405,10 @@ type RestoreRequest struct {
 	PreviewedZxid int64 `protobuf:"varint,6,opt,name=previewed_zxid,json=previewedZxid,proto3" json:"previewed_zxid,omitempty"`
 	// Restore only the znode at `path`, and not its descendants.
 	WithoutDescendants bool `protobuf:"varint,7,opt,name=without_descendants,json=withoutDescendants,proto3" json:"without_descendants,omitempty"`
+	// Accept a partial result. Otherwise, the call ends with INCOMPLETE after its last step if a step is KEEP_CHANGED,
+	// CONFLICT or FAILED, and before its first write if the access policy can hide a part of the subtree from the caller.
+	// A dry run never fails for these reasons.
+	AllowPartial bool `protobuf:"varint,8,opt,name=allow_partial,json=allowPartial,proto3" json:"allow_partial,omitempty"`
 	// Options for the call. `request_id` is ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1486,6 +1490,13 @@ func (x *RestoreRequest) GetPreviewedZxid() int64 {
 func (x *RestoreRequest) GetWithoutDescendants() bool {
 	if x != nil {
 		return x.WithoutDescendants
+	}
+	return false
+}
+
+func (x *RestoreRequest) GetAllowPartial() bool {
+	if x != nil {
+		return x.AllowPartial
 	}
 	return false
 }
@@ -1807,7 +1818,7 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"aclDiffers\"t\n" +
 	"\fDiffResponse\x12,\n" +
 	"\x05range\x18\x01 \x01(\v2\x16.grove.v1.HistoryRangeR\x05range\x126\n" +
-	"\vdifferences\x18\x02 \x03(\v2\x14.grove.v1.DifferenceR\vdifferences\"\xa3\x02\n" +
+	"\vdifferences\x18\x02 \x03(\v2\x14.grove.v1.DifferenceR\vdifferences\"\xc8\x02\n" +
 	"\x0eRestoreRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12 \n" +
 	"\x02at\x18\x02 \x01(\v2\x10.grove.v1.MomentR\x02at\x12\x17\n" +
@@ -1815,7 +1826,8 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\toverwrite\x18\x04 \x01(\bR\toverwrite\x12!\n" +
 	"\fdelete_newer\x18\x05 \x01(\bR\vdeleteNewer\x12%\n" +
 	"\x0epreviewed_zxid\x18\x06 \x01(\x03R\rpreviewedZxid\x12/\n" +
-	"\x13without_descendants\x18\a \x01(\bR\x12withoutDescendants\x12)\n" +
+	"\x13without_descendants\x18\a \x01(\bR\x12withoutDescendants\x12#\n" +
+	"\rallow_partial\x18\b \x01(\bR\fallowPartial\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"j\n" +
 	"\vRestoreStep\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12/\n" +

@@ -9,7 +9,14 @@ import { leadingTerm } from './replica-status';
 import { StartError } from './start-error';
 import { TemporaryDirectory } from './temporary-directory';
 
-const optionNames: readonly string[] = ['replicas', 'dataDir', 'zooKeeper', 'settings', 'log', 'startTimeoutMs'] satisfies (keyof ClusterOptions)[];
+const optionNames: readonly string[] = [
+  'replicas',
+  'dataDir',
+  'zooKeeper',
+  'settings',
+  'log',
+  'startTimeoutMs',
+] satisfies (keyof ClusterOptions)[];
 const replicasDefault = 3;
 const startTimeoutMsDefault = 30_000;
 /**

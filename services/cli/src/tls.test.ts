@@ -60,7 +60,11 @@ test('a renewal keeps the key and the names, cannot outlast its CA, and reads fi
   for (const name of ['ca/peer-ca.key', 'hosts/a/peer.crt'])
     writeFileSync(file(name), `\ufeff${readFileSync(file(name), 'utf8').replaceAll('\n', ' \r\n')}`, 'utf16le');
   const [before, other] = [certificate('hosts/a/server'), certificate('hosts/b/peer')];
-  for (const command of [['renew', 'a'], ['host', 'c'], ['client', 'c']])
+  for (const command of [
+    ['renew', 'a'],
+    ['host', 'c'],
+    ['client', 'c'],
+  ])
     expect(await tls(...command, '--days', '3651')).toMatchObject({ code: 1, err: expect.stringContaining('pass --days 3650') as string });
   expect([certificate('hosts/a/server').validTo, existsSync(file('hosts/c'))]).toEqual([before.validTo, false]);
   expect((await tls('renew', 'a', '--days', '3650')).code).toBe(0);

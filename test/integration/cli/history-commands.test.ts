@@ -60,7 +60,10 @@ test("log, get and diff show the past with the caller's permissions", async () =
   expect((await grove(['diff', '/secret', '--from', created.zxid, '--to', changed.zxid, ...BOB])).out).toBe(
     'changed  /secret\n    -one\n    +two\n',
   );
-  expect(await grove(['diff', '/secert', '--from', created.zxid, ...BOB])).toMatchObject({ code: 1, err: expect.stringContaining('/secert exists at neither moment') as string });
+  expect(await grove(['diff', '/secert', '--from', created.zxid, ...BOB])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('/secert exists at neither moment') as string,
+  });
   expect(await grove(['diff', '/secret', '--from', created.zxid])).toMatchObject({ code: 1, out: '' });
   expect(await grove(['log', '/secret', '--skip-hidden'])).toMatchObject({ code: 0, out: '' });
   expect(await grove(['get', '/secret', '--at', created.zxid])).toMatchObject({

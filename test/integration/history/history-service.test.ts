@@ -166,7 +166,7 @@ describe('permissions', () => {
     expect(await restore(...ann)).toMatchObject({ code: 1, err: expect.stringContaining('--skip-hidden') as string });
     await using restricted = await connect({ endpoints: cluster.endpoints(), auth: [{ scheme: 'password', credential: 'ann:password' }] });
     await expect(restricted.history.restore('/policy', zxid)).rejects.toThrow(/^INCOMPLETE: .*nothing was changed/);
-    const skipped = await restore(...ann, '--skip-hidden') ;
+    const skipped = await restore(...ann, '--skip-hidden');
     expect([skipped.code, JSON.parse(skipped.out)]).toMatchObject([0, { counts: { create: 1 } }]);
 
     await admin.delete('/policy', { subtree: true });

@@ -160,7 +160,9 @@ describe('with the cluster up', () => {
 
   test('no session is opened after close', async () => {
     const open = jest.fn(() => Promise.reject(new api.GroveError(api.ErrorCode.CONNECTIONLOSS, '')));
-    const closing: Recipes = new Recipes(new Sessions(await api.connect({ endpoints: replica.endpoints }), { open, sleep: () => closing.close() }));
+    const closing: Recipes = new Recipes(
+      new Sessions(await api.connect({ endpoints: replica.endpoints }), { open, sleep: () => closing.close() }),
+    );
     await closing.client.close();
     await expect(closing.counter('/count').value()).rejects.toThrow('the client was closed');
     await new Promise(setImmediate);

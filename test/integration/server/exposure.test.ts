@@ -29,7 +29,11 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link']).status =
     const options = { env, encoding: 'utf8', timeout: 50_000, killSignal: 'SIGKILL' } as const;
     const { stdout, stderr } = spawnSync('unshare', [...isolated, 'bash', '-euc', script], options);
     expect({ lines: stdout.trim().split('\n'), stderr }).toMatchObject({
-      lines: ['no-access-control no-tls no-backup no-audit-log no-quotas', 'finding:no-tls finding:no-access-control', 'no-tls no-backup no-audit-log'],
+      lines: [
+        'no-access-control no-tls no-backup no-audit-log no-quotas',
+        'finding:no-tls finding:no-access-control',
+        'no-tls no-backup no-audit-log',
+      ],
     });
   },
   60_000,

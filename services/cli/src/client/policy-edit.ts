@@ -56,9 +56,13 @@ async function requirePaths(client: GroveClient, before: AccessPolicy, after: Ac
   if (policyMistakes(after, before).length > 0) return;
   const known = neededPaths(before);
   const missing: string[] = [];
-  await inParallel([...neededPaths(after)].filter((path) => !known.has(path)), READS_AT_A_TIME, async (path) => {
-    if ((await client.exists(path, { consistency: 'linearizable' })) === null) missing.push(path);
-  });
+  await inParallel(
+    [...neededPaths(after)].filter((path) => !known.has(path)),
+    READS_AT_A_TIME,
+    async (path) => {
+      if ((await client.exists(path, { consistency: 'linearizable' })) === null) missing.push(path);
+    },
+  );
   if (missing.length > 0)
     throw new CliError(
       `a new rule needs a znode that does not exist, so nothing was changed: ${pathList(missing.sort())}; correct the path, create it with \`grove create -p\`, or pass --allow-missing`,
@@ -69,7 +73,8 @@ async function requirePaths(client: GroveClient, before: AccessPolicy, after: Ac
 function neededPaths({ rules }: AccessPolicy): Set<string> {
   const grants = rules.filter(({ allow }) => allow?.includes('create') === true);
   const creators = new Set(grants.map(({ who, path }) => `${who}\n${path}`));
-  const mayCreate = (who: string, path: string): boolean => creators.has(`${who}\n${path}`) || (path !== '/' && mayCreate(who, parentOf(path)));
+  const mayCreate = (who: string, path: string): boolean =>
+    creators.has(`${who}\n${path}`) || (path !== '/' && mayCreate(who, parentOf(path)));
   const parents = grants.filter(({ who, path }) => !mayCreate(who, parentOf(path))).map(({ path }) => parentOf(path));
   return new Set([...rules.flatMap(({ path, deny = [] }) => (deny.length > 0 ? path : [])), ...parents]);
 }

@@ -25,7 +25,8 @@ export async function* restoreResponses(
   { view, authenticated }: HistoryAccess,
 ): AsyncGenerator<Uint8Array> {
   const mustBeComplete = !request.dryRun && request.allowPartial !== true;
-  if (mustBeComplete && !request.withoutDescendants && mayHideUnder(request.path, view)) throw new HistoryError(ErrorCode.INCOMPLETE, MAY_HIDE);
+  if (mustBeComplete && !request.withoutDescendants && mayHideUnder(request.path, view))
+    throw new HistoryError(ErrorCode.INCOMPLETE, MAY_HIDE);
   const options = {
     sessionId,
     sessionSecret,

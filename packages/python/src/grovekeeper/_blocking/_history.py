@@ -123,11 +123,13 @@ class History:
         overwrite: bool = False,
         delete_newer: bool = False,
         previewed_zxid: int = 0,
+        allow_partial: bool = False,
         timeout: float | None = None,
     ) -> RestoreResult:
         """Recreates the znodes of a subtree that were deleted since a moment, with their ACLs and sequence counters.
 
-        A znode that cannot be restored raises no error, so check the result's `unrestored`. A restore is not atomic:
+        Raises IncompleteError if a znode has changed since the moment or cannot be written, after restoring the
+        others, or before any write if the access policy can hide a part of the subtree. A restore is not atomic:
         after an error, repeat the call to continue. Raises NoNodeError if the path exists neither at the moment
         nor now.
 
@@ -136,6 +138,7 @@ class History:
             overwrite: Also restore the data and ACL of znodes that have changed.
             delete_newer: Also delete znodes that were created since the moment.
             previewed_zxid: The `range.last.zxid` of a dry run. Znodes that have changed since then are kept.
+            allow_partial: Raise no IncompleteError. Then check the result's `unrestored`.
         """
         request = pb.RestoreRequest(
             path=checked_path(path),
@@ -144,6 +147,7 @@ class History:
             overwrite=checked_flag("overwrite", overwrite),
             delete_newer=checked_flag("delete_newer", delete_newer),
             previewed_zxid=checked_int("previewed_zxid", previewed_zxid),
+            allow_partial=checked_flag("allow_partial", allow_partial),
         )
         steps, period = wait(self._scope.submit(history.restore(self._connection, request, self._limit(timeout))))
         return RestoreResult([step_of(step) for step in steps], range_of(period))

@@ -45,6 +45,7 @@ class ErrorCode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ERROR_CODE_WRONGCLUSTER: _ClassVar[ErrorCode]
     ERROR_CODE_LOCKEXPIRED: _ClassVar[ErrorCode]
     ERROR_CODE_READOVERTAKEN: _ClassVar[ErrorCode]
+    ERROR_CODE_INCOMPLETE: _ClassVar[ErrorCode]
 
 class NodeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -118,6 +119,7 @@ ERROR_CODE_DATATOOLARGE: ErrorCode
 ERROR_CODE_WRONGCLUSTER: ErrorCode
 ERROR_CODE_LOCKEXPIRED: ErrorCode
 ERROR_CODE_READOVERTAKEN: ErrorCode
+ERROR_CODE_INCOMPLETE: ErrorCode
 NODE_KIND_UNSPECIFIED: NodeKind
 NODE_KIND_PERSISTENT: NodeKind
 NODE_KIND_EPHEMERAL: NodeKind

@@ -247,7 +247,7 @@ class DiffResponse(_message.Message):
     def __init__(self, range: _Optional[_Union[HistoryRange, _Mapping]] = ..., differences: _Optional[_Iterable[_Union[Difference, _Mapping]]] = ...) -> None: ...
 
 class RestoreRequest(_message.Message):
-    __slots__ = ("path", "at", "dry_run", "overwrite", "delete_newer", "previewed_zxid", "without_descendants", "call")
+    __slots__ = ("path", "at", "dry_run", "overwrite", "delete_newer", "previewed_zxid", "without_descendants", "allow_partial", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     AT_FIELD_NUMBER: _ClassVar[int]
     DRY_RUN_FIELD_NUMBER: _ClassVar[int]
@@ -255,6 +255,7 @@ class RestoreRequest(_message.Message):
     DELETE_NEWER_FIELD_NUMBER: _ClassVar[int]
     PREVIEWED_ZXID_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_DESCENDANTS_FIELD_NUMBER: _ClassVar[int]
+    ALLOW_PARTIAL_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     at: Moment
@@ -263,8 +264,9 @@ class RestoreRequest(_message.Message):
     delete_newer: bool
     previewed_zxid: int
     without_descendants: bool
+    allow_partial: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., dry_run: bool = ..., overwrite: bool = ..., delete_newer: bool = ..., previewed_zxid: _Optional[int] = ..., without_descendants: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., dry_run: bool = ..., overwrite: bool = ..., delete_newer: bool = ..., previewed_zxid: _Optional[int] = ..., without_descendants: bool = ..., allow_partial: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class RestoreStep(_message.Message):
     __slots__ = ("path", "action", "reason")

@@ -86,13 +86,12 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .option(...allowShort)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
-  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).option(...allowMissing).addHelpText('after', identityHelp);
-  add(
-    access,
-    'deny <path> <identity> [permissions]',
-    'deny permissions (default: all) on a subtree, overriding any grant',
-    deny,
-  ).option(...allowMissing).addHelpText('after', identityHelp);
+  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant)
+    .option(...allowMissing)
+    .addHelpText('after', identityHelp);
+  add(access, 'deny <path> <identity> [permissions]', 'deny permissions (default: all) on a subtree, overriding any grant', deny)
+    .option(...allowMissing)
+    .addHelpText('after', identityHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(
     access,
@@ -103,12 +102,9 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
     new Argument('<state>').choices(['on', 'off']),
   );
-  add(
-    access,
-    'apply <file>',
-    'atomically replace all roles and rules with those in a JSON file (use - for stdin)',
-    applyPolicy,
-  ).option('--allow-missing', 'accept rules for znodes that do not exist yet, and listed users that do not exist').addHelpText('after', applyHelp);
+  add(access, 'apply <file>', 'atomically replace all roles and rules with those in a JSON file (use - for stdin)', applyPolicy)
+    .option('--allow-missing', 'accept rules for znodes that do not exist yet, and listed users that do not exist')
+    .addHelpText('after', applyHelp);
   add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
     '--force',
     'confirm that you want to delete the policy and all users',

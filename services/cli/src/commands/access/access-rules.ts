@@ -11,11 +11,15 @@ function ruleAdder(effect: 'allow' | 'deny') {
     checkPath(path);
     checkIdentity(identity);
     const permissions = parsePermissions(text);
-    return editPolicy(context, ({ rules }) => {
-      const before = rules.find((rule) => rule.path === path && rule.who === identity);
-      const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
-      return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
-    }, options);
+    return editPolicy(
+      context,
+      ({ rules }) => {
+        const before = rules.find((rule) => rule.path === path && rule.who === identity);
+        const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
+        return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
+      },
+      options,
+    );
   };
 }
 

@@ -17,7 +17,9 @@ export async function* skipLostNumbers(batches: AsyncIterable<Step[]>, state: Sa
     if (existing !== null && (existing.stat.czxid === state.stat(path)?.czxid || counterOf(existing.stat) >= counter + LOST_NUMBERS))
       return step;
     if (counter + skip > CREATIONS_MAX)
-      throw new CliError(`the sequence counter of ${path} is too near its maximum to advance; pass --keep-sequences to accept repeated numbers`);
+      throw new CliError(
+        `the sequence counter of ${path} is too near its maximum to advance; pass --keep-sequences to accept repeated numbers`,
+      );
     return { ...step, znode: { ...znode, counter: counter + skip } };
   };
   for await (const batch of batches) yield batch.map(advanced);

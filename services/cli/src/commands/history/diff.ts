@@ -34,7 +34,9 @@ export async function diff(context: Context, path: string, options: DiffCommandO
     const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
     if (code === ErrorCode.NONODE) throw new CliError(`NONODE: ${path} exists at neither moment; check the path`);
     if (code === ErrorCode.NOAUTH && options.skipHidden !== true)
-      throw new CliError(`NOAUTH: you may not read ${path}, so differences would be omitted; authenticate with --auth, or pass --skip-hidden`);
+      throw new CliError(
+        `NOAUTH: you may not read ${path}, so differences would be omitted; authenticate with --auth, or pass --skip-hidden`,
+      );
     const isJson = context.output === 'json';
     const differ = new ZnodeDiffer();
     if (isJson) terminal.out(`${JSON.stringify({ path, range }).slice(0, -1)},"differences":[`);

@@ -109,7 +109,8 @@ export async function restore(context: Context, path: string, options: RestoreCo
     problems.push(`the undo is incomplete: ${missing} deleted just before this moment. Pass --exact to accept that, or run:\n  ${command}`);
   }
   const { range, counts, steps } = result;
-  if (isJson) terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
+  if (isJson)
+    terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
   else if (dryRun) print(['nothing was changed (--dry-run)']);
   else print(state.writing === null ? ['nothing was changed'] : resultLines(result));
   if (dryRun) return 0;
@@ -127,7 +128,10 @@ function destinationOf(context: Context, path: string, { to = path, acl, deleteN
 async function planInPlace({ history }: GroveClient, path: string, at: HistoryMoment, mode: RestoreOptions): Promise<RestorePlan> {
   const preview = await history.restore(path, at, { ...mode, dryRun: true });
   const { first, last } = preview.range;
-  return { preview, run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, allowPartial: true, onProgress }) };
+  return {
+    preview,
+    run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, allowPartial: true, onProgress }),
+  };
 }
 
 function splitsBurst(earlier: EarlierDeletions | null): earlier is EarlierDeletions {
