@@ -305,6 +305,8 @@ describe('grove backup restore', () => {
     expect(saved('/app/box')).toMatchObject({ kind: 'container' });
     expect(saved('/app/short')).toMatchObject({ kind: 'ttl', ttlMs: 60_000 });
     expect(fixture.server.znodes.has('/app/alive')).toBe(false);
+    const info = { replica: 1, ranges: [], bytes: 0, maxBytes: 1, retentionMs: 1, inactiveReason: '', purgedZxid: 0 };
+    fixture.server.history.info = () => [info];
     expect((await backup(['restore', file, '/app', '/copy', '--output', 'json'])).out).toContain('"created": 5');
     expect(saved('/copy/config')).toMatchObject({ data: '{"port":80}' });
     expect(await backup(['restore', file, '/app', '/none/copy'])).toMatchObject({
