@@ -126,7 +126,8 @@ test.each(lines.map(([name, args, expected, code = 0]) => [`${name} ${args}`, ex
     const result = await under(CHROOT, line);
     const output = result.out + result.err;
     expect(output).toMatch(expected);
-    expect(output).not.toMatch(/tenant|outside/);
+    // A suggested command repeats the endpoints, which name the chroot.
+    expect(output.replace(/--endpoints \S+/, '')).not.toMatch(/tenant|outside/);
     expect(result.code).toBe(code);
     // The cluster stores a quota under /zookeeper/quota.
     for await (const { path } of client.history.changes('/', { recursive: true, since }))

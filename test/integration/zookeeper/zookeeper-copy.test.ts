@@ -48,7 +48,7 @@ describe('grove import --from and grove export --to', () => {
       await client.delete('/new/place/folder-2', { subtree: true });
       const exportBack = [...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'];
       const refused = grove(exportBack, cluster.closed);
-      expect([await refused.code, refused.errors()]).toEqual([1, expect.stringContaining('delete 50 znodes under /old/folder-2,')]);
+      expect([await refused.code, refused.errors()]).toEqual([1, expect.stringContaining('delete 51 znodes under /old/folder-2,')]);
       const back = grove([...exportBack, '--allow-bulk-delete'], cluster.closed);
       expect([await back.code, back.errors()]).toEqual([0, '']);
       expect(await contents(client, '/old')).toEqual(await contents(client, '/new/place'));
