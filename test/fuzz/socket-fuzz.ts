@@ -228,7 +228,6 @@ async function command(endpoint: string, input: Uint8Array): Promise<void> {
       note,
       progress: () => undefined,
       isInteractive: false,
-      hasInput: false,
       readStdin: () => Promise.resolve(new Uint8Array(0)),
       interrupted: new Promise(() => undefined),
     },

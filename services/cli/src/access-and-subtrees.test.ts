@@ -118,7 +118,7 @@ describe('quotas', () => {
 describe('znode kinds and subtrees', () => {
   test('create supports containers, TTL znodes and missing parents', async () => {
     expect(await grove('create', '--container', '/c')).toEqual(ok('/c\n'));
-    expect(await grove('create', '-t', '5000', '-s', '/t-')).toEqual(ok('/t-0000000001\n'));
+    expect(await grove('create', '-t', '5s', '-s', '/t-')).toEqual(ok('/t-0000000001\n'));
     expect((await grove('stat', '/c')).out).toMatch(/\nkind +container\n/);
     expect((await grove('stat', '/t-0000000001')).out).toMatch(/\nkind +ttl\n(.+\n)*ttlMs +5000\n/);
     expect(await grove('create', '--parents', '/x/y/z', 'deep')).toEqual(ok('/x/y/z\n'));

@@ -63,7 +63,9 @@ test.each([
   ['create /b x world:anyone:r', 2, '--acl'],
   ['put /a hello world', 2, 'quote data'],
   ['acl set /a', 2, 'usage: grove acl set [options] <path> <list>'],
-  ['set /a x -f DIR/text', 0, 'remove one'],
+  ['set /a x -f DIR/text', 2, 'specify the data once'],
+  ['create /b x -f DIR/text', 2, 'specify the data once'],
+  ['set /a', 2, "'' for empty data"],
   ['create /x/y', 1, 'use -p'],
   ['set /x y', 1, 'grove put'],
   ['get /a/', 2, 'remove the trailing slash'],
@@ -79,16 +81,39 @@ test.each([
   ['create /refused --acl x509:bob:r', 2, 'mean "CN=bob"'],
   ['create /pattern --acl x509:CN=intern-*:r', 2, 'no wildcards'],
   ['access grant /a x509:bob read', 2, 'mean "CN=bob"'],
-  ['create /short -t 30', 0, 'write 30s'],
-  ['create /at @DIR/text', 0, 'use --file'],
-  ['multi DIR/ephemeral', 0, 'were deleted'],
-  ['quota set /a --count 5 --count-soft 10', 0, 'below the hard limit'],
-  ['lock /l true --timeout 5', 0, 'put -- before true'],
-])('grove %s exits with %d and names the remedy', async (line, code, remedy) => {
-  const ran = await grove(`--hints ${line}`);
+  ['create /b -t 30', 2, 'with a unit'],
+  ['create /b --ttl 30', 2, 'with a unit'],
+  ['create /b @DIR/text', 2, 'use --file'],
+  ['multi DIR/ephemeral', 2, 'would be deleted'],
+  ['quota set /a --count 5 --count-soft 10', 2, 'below the hard limit'],
+  ['lock /l true --timeout 5', 2, 'put -- before the command'],
+  ['elect /l git checkout -- file', 2, 'wrong number of arguments before --'],
+  ['watch /a --', 2, 'the command after -- is empty'],
+  ['acl set /a ip:192.0.2.1:cdrwa', 1, '--allow-lockout'],
+])('grove %s exits with %d, names the remedy and changes nothing', async (line, code, remedy) => {
+  const ran = await grove(line);
+  expect([...fixture.server.znodes.keys()]).toEqual(['/', '/a']);
   expect(ran.err.split('\n')[0]).toContain(remedy);
   expect(ran.err).not.toContain('secret');
   expect(ran.code).toBe(code);
+});
+
+test('-- accepts data that looks like a reference to a file', async () => {
+  expect(await grove('set /a -- @DIR/text')).toMatchObject({ code: 0, err: '' });
+  expect((await grove('get /a')).out).toBe(`@${fixture.directory}/text`);
+});
+
+/** Three lines of a terminal with 80 columns. */
+const NOAUTH_LENGTH_MAX = 240 - 'grove: '.length;
+
+test.each([
+  ['get', [], 'authenticate with --auth'],
+  ['acl set', [], 'admin permission'],
+  ['get', [{ scheme: 'digest', credential: 'bob:secret' }], 'digest password of "bob"'],
+])('NOAUTH in %s with %j is explained in three lines', (name, auth, remedy) => {
+  const message = formatError(explainForCommand(name, { auth, connection: {} }, new GroveError(ErrorCode.NOAUTH, '/app/config')));
+  expect(message).toContain(remedy);
+  expect(message.length).toBeLessThanOrEqual(NOAUTH_LENGTH_MAX);
 });
 
 test('every SHA-1 hash is accepted, and a longer hash only for ZooKeeper', () => {
@@ -104,13 +129,13 @@ describe.each([
   new CliError('h:1: NOAUTH: only a superuser can save: authenticate as a superuser (see --superuser-digest and --superuser-x509)'),
 ])('$message', (error) => {
   test.each([
-    [[], 'No password or token was sent: pass --auth'],
-    [[], 'If the cluster has no superuser yet, restart each replica with --superuser-digest'],
-    [[{ scheme: 'digest', credential: 'admin:secret' }], '"admin" was sent, but does not match'],
-    [[{ scheme: 'password', credential: 'ann:secret' }], "is not a superuser's"],
-  ])('with the credentials %j says what was sent', (auth, text) => {
+    [[], 'pass --auth digest:USER:PASSWORD'],
+    [[{ scheme: 'digest', credential: 'admin:secret' }], '"admin" does not match'],
+    [[{ scheme: 'password', credential: 'ann:secret' }], 'add your identity to the admin role'],
+  ])('with the credentials %j names the remedy in three lines', (auth, text) => {
     const message = formatError(explainForCommand('backup save', { auth, connection: {} }, error));
     expect(message).toContain(text);
+    expect(message.length).toBeLessThanOrEqual(NOAUTH_LENGTH_MAX);
     expect(message).not.toMatch(/secret|--superuser-x509/);
   });
 });

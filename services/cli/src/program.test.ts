@@ -31,19 +31,15 @@ test('--version prints the package version', async () => {
 describe('data from standard input', () => {
   const bytes = Uint8Array.of(0, 255, 10, 13, 128);
 
-  test('set without a data argument fails and leaves the znode unchanged if stdin is a pipe or a file', async () => {
+  test('set without a data argument fails and leaves the znode unchanged', async () => {
     await grove(['create', '/a', 'kept']);
     const refused = await grove(['set', '/a'], { stdin: 'x\n' });
     expect(refused.code).toBe(2);
-    expect(refused.err).toContain(`pass "-" to read the data from it, or '' to set empty data`);
+    expect(refused.err).toContain('specify the data once');
     expect(await grove(['get', '/a'])).toEqual(ok('kept'));
     expect(await grove(['set', '/a', 'given'], { stdin: 'x' })).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok('given'));
     expect(await grove(['set', '/a', ''], { stdin: 'x' })).toEqual(ok(''));
-    expect(await grove(['get', '/a'])).toEqual(ok(''));
-    // This command runs without piped input, as if stdin were a terminal or /dev/null.
-    await grove(['set', '/a', 'more']);
-    expect(await grove(['set', '/a'])).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok(''));
     expect(await grove(['create', '/b'], { stdin: 'x' })).toEqual(ok('/b\n'));
   });

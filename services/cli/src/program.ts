@@ -149,7 +149,12 @@ function addSubcommands(program: Command, invocation: Invocation): void {
     shellProgram: {
       describe: (state) => createProgram({ ...invocation, shell: state }),
       run: (words, lineTerminal, state) =>
-        invoke({ args: [...args.filter((arg) => arg !== 'shell'), ...words], environment, terminal: lineTerminal, shell: state }),
+        invoke({
+          args: [...args.filter((arg) => arg !== 'shell' && arg !== '--keep-going'), ...words],
+          environment,
+          terminal: lineTerminal,
+          shell: state,
+        }),
     },
     end: setExitCode,
   });
@@ -159,13 +164,13 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addZnodeReadCommands(program, toAction);
 
   program.commandsGroup('Writing znodes:');
-  addZnodeWriteCommands(program, toAction);
+  addZnodeWriteCommands(program, toAction, shell !== undefined);
 
   program.commandsGroup('History and undo:');
   addHistoryCommands(program, toAction);
 
   program.commandsGroup('Locks, elections and services:');
-  addLockCommands(program, toAction, args);
+  addLockCommands(program, toAction);
 
   program.commandsGroup('Import, export and backup:');
   addCopyCommands(program, toAction, environment);

@@ -62,7 +62,6 @@ export async function newCliFixture(): Promise<CliFixture> {
         isInteractive: options.person !== undefined,
         isNoteInteractive: options.person !== undefined,
         hasColors: options.person === 'colors',
-        hasInput: options.stdin !== undefined,
         readStdin: () => Promise.resolve(Buffer.from(options.stdin ?? '')),
         ask: options.ask,
         interrupted: options.interrupted ?? new Promise(() => {}),

@@ -10,6 +10,7 @@ import { checkPorts } from './port-check';
 import { tolerateClosedTerminal } from './process/closed-terminal';
 import { exitNow } from './process/exit-now';
 import { listenRefusal } from './process/exposure';
+import { isLoopback } from './configuration/listen-host';
 import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
 import { explainStartupError } from './process/startup-errors';
@@ -82,7 +83,7 @@ export function runReplica(
 
   replica.start().catch((error: unknown) => fail('failed to start the replica', explainStartupError(error, configuration)));
   openFiles.logger = logger;
-  logConnectionCap(configuration.client, logger);
+  logConnectionCap(configuration.client, isLoopback(configuration.listenHost), logger);
 }
 
 function onReady(): void {

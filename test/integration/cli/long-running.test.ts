@@ -96,6 +96,18 @@ onLinux('under nohup', () => {
     });
   });
 
+  test.each(['lock /nohup/detached', 'watch /config'])('grove %s survives SIGHUP without a terminal', async (wrapper) => {
+    const { job, pids } = newJob();
+    const options = { detached: true, stdio: 'ignore', env: { ...process.env, ...environment, _: '' } } as const;
+    const exited = once(spawn('sh', ['-c', `exec nohup ${groveCommand} ${wrapper} -- ${job}`], options), 'exit');
+    const [jobPid, grovePid] = await pids();
+    process.kill(grovePid, 'SIGHUP');
+    await pause(EFFECT_MS);
+    expect([jobPid, grovePid].map(isRunning)).toEqual([true, true]);
+    process.kill(grovePid, 'SIGTERM');
+    await exited;
+  });
+
   test('a command in a script survives SIGHUP, and a service can still handle it', async () => {
     const { directory } = newJob();
     const service = `process.on('SIGHUP', () => console.log('reloaded')); console.log(process.ppid); setInterval(() => {}, 1000)`;

@@ -18,7 +18,7 @@ test('the shell runs lines in order, keeps a history file that only its user can
   const replica = await startReplica();
   const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
   try {
-    const child = spawn(process.execPath, [GROVE, '--json', '--endpoints', replica.endpoints.join(','), 'shell'], {
+    const child = spawn(process.execPath, [GROVE, '--json', '--endpoints', replica.endpoints.join(','), 'shell', '--keep-going'], {
       env: { ...process.env, HOME: home },
     });
     let runInShell = '';
@@ -26,7 +26,7 @@ test('the shell runs lines in order, keeps a history file that only its user can
     child.stdin.end(`create /app 'two words'\nget /none\nset /app 'open\nget /app\n`);
     const code = await new Promise((resolve) => child.once('close', resolve));
     expect(runInShell).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*unterminated quote[^]*"data": "two words"/);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     const history = join(home, '.grove_history');
     expect(readFileSync(history, 'utf8')).toBe(`create /app 'two words'\nget /none\nget /app\n`);
     expect(statSync(history).mode & 0o777).toBe(0o600);
@@ -103,20 +103,20 @@ describe('with a shared replica', () => {
       "rm -r ''",
       'cd -',
     ];
-    const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell', '--keep-going'], {
       cwd: home,
       env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
       input: [...script, 'get ../y', 'cd none', 'pwd'].join('\n'),
       encoding: 'utf8',
     });
     rmSync(home, { recursive: true });
-    expect([status, stdout]).toEqual([1, '/dir/a/0000000002\n/dir\na\ny\n/dir/a\nfrom a file']);
-    expect(stderr).toMatch(/invalid path ""[^]*NONODE: \/dir\/a\/none[^]*remaining commands were not run/);
+    expect([status, stdout]).toEqual([2, '/dir/a/0000000002\n/dir\na\ny\n/dir/a\nfrom a file']);
+    expect(stderr).toMatch(/invalid path ""[^]*NONODE: \/dir\/a\/none[^]*stopped at line 12/);
   }, 60_000);
 
   test.each([
     ['utf16le', 0, '#fffé', /^$/],
-    ['latin1', 2, '#fff', /save it as UTF-8. The script stopped at line 5/],
+    ['latin1', 2, '', /save it as UTF-8/],
   ] as const)(
     'a script in %s with comments and CRLF exits with %i',
     (encoding, code, output, message) => {
@@ -133,17 +133,67 @@ describe('with a shared replica', () => {
     60_000,
   );
 
-  test('a script that omits the data empties the znode with a warning, as in 0.2.0, but a comment is no data', () => {
+  function runScript(script: string | Buffer): { status: number | null; stdout: string; stderr: string } {
     const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
-    const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
-      env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
-      input: 'put /kept keep\nget /kept\nset /kept\nget /kept\nset /kept # note\nget /kept\n',
-      encoding: 'utf8',
-    });
+    writeFileSync(join(home, 'script'), script);
+    const env = { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') };
+    const result = spawnSync('sh', ['-c', `${groveCommand} shell < script`], { cwd: home, env, encoding: 'utf8' });
     rmSync(home, { recursive: true });
-    expect([status, stdout]).toEqual([2, 'keep']);
-    expect(stderr).toMatch(/warning: no data was given, so \/kept is emptied[^]*# could begin.*line 5/);
+    return result;
+  }
+
+  test.each([
+    ['create /archive/config copy', 1, 'NONODE'],
+    ['set /kept', 2, 'specify the data once'],
+    ['set /kept # note', 2, '# could begin'],
+    [String.raw`set /kept \\host`, 2, 'single quotes'],
+    ['create /brief x --ttl 30', 2, 'with a unit'],
+    ['exit 1', 2, 'takes no arguments'],
+  ])(
+    'a script stops at the line %s',
+    async (line, code, message) => {
+      const { status, stderr } = runScript(`put /kept keep\n${line}\nrm /kept\n`);
+      expect([status, stderr]).toEqual([code, expect.stringMatching(new RegExp(`${message}[^]*stopped at line 2`))]);
+      await using client = await connect({ endpoints: replica.endpoints });
+      expect((await client.getData('/kept')).text).toBe('keep');
+    },
+    60_000,
+  );
+
+  test('a long file with a Latin-1 character at its end runs no command', () => {
+    const script = Buffer.from(`pwd\n#${'-'.repeat(200_000)}\nput /color é\n`, 'latin1');
+    expect(runScript(script)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining('save it as UTF-8') as string });
   }, 60_000);
+
+  test("a backslash and create -t have zkCli's meaning", () => {
+    const { status, stdout } = runScript('create -t 600000 /login CORP\\bob\nget -s /login\n');
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/\nCORP\\bob\n[^]*ttlMs +600000\n/)]);
+  }, 60_000);
+
+  test.each(['SIGTERM', 'the loss of its session'])(
+    'a script that waits for its next line fails after %s',
+    async (cause) => {
+      const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
+      const child = spawn(process.execPath, [GROVE, '--endpoints', replica.endpoints.join(','), 'shell'], {
+        env: { ...process.env, HOME: home },
+      });
+      const closed = new Promise((resolve) => child.once('close', resolve));
+      let output = '';
+      for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += String(data)));
+      await using client = await connect({ endpoints: replica.endpoints });
+      child.stdin.write('create -e /guard\n');
+      await until('the znode exists', WAIT_MS, () => output.includes('/guard'));
+      if (cause === 'SIGTERM') child.kill();
+      else {
+        await groveProcess(replica.endpoints, 'session', 'close', '--force', String((await client.exists('/guard'))?.ownerSessionId));
+        await until('the loss is reported', WAIT_MS, () => output.includes('are lost'));
+        child.stdin.end('create /unguarded\n');
+      }
+      expect([await closed, await client.exists('/unguarded')]).toEqual([cause === 'SIGTERM' ? 130 : 1, null]);
+      rmSync(home, { recursive: true });
+    },
+    60_000,
+  );
 
   test("the shell accepts zkCli's command names, also under a chroot", () => {
     const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
@@ -159,7 +209,7 @@ describe('with a shared replica', () => {
   test('a path that ends with . or .. is never deleted or moved', () => {
     const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
     const refused = ['rm -r .', 'rm -rf x ..', 'rm -r none/..', 'rm -r ./', 'deleteall /dots/a/..//', 'delete x/.', 'mv . /elsewhere'];
-    const { stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
+    const { stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell', '--keep-going'], {
       env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
       input: ['put /dots/a/x 1', 'cd /dots/a', 'put ... 1', ...refused, 'rm ../a/...', 'ls'].join('\n'),
       encoding: 'utf8',

@@ -171,6 +171,18 @@ test('a sequence counter is copied without the admin permission', async () => {
   expect(await client.exists('/moved-count')).toMatchObject({ cversion: 2 });
 });
 
+test('a quota or a sequence counter is left behind only on request', async () => {
+  await createChildren('/limited', 0);
+  await grove('quota set /limited --count 5');
+  expect(await grove('mv /limited /unlimited')).toMatchObject(failure(1, '--ignore-quotas'));
+  expect(await client.exists('/unlimited')).toBeNull();
+  expect(await grove('mv /limited /unlimited --ignore-quotas')).toEqual({ code: 0, out: '', err: '' });
+
+  await client.advanceSequence('/unlimited', 1_000_000);
+  expect(await grove('cp /unlimited /low --acl world:anyone:r')).toMatchObject(failure(1, 'may reuse earlier numbers'));
+  expect(await grove('cp /unlimited /low-2 --acl world:anyone:r --ignore-counters')).toEqual({ code: 0, out: '', err: '' });
+});
+
 test('a restore from a backup can be continued by a caller that may not read what it has restored', async () => {
   await createChildren('/unread', 1);
   await client.create('/unread/bob', '', { acl: BOB_ONLY });
@@ -321,11 +333,12 @@ test('version works and top --watch continues while the replica is down', async 
   expect(Object.keys(JSON.parse(output.out.split('\n')[0] ?? '') as object)).toEqual(['time', 'all', 'clients', 'paths', 'identities']);
 }, 90_000);
 
-test.each(['', ' -r'])('acl set%s warns only if the new ACL locks the caller out', async (option) => {
+test.each(['', ' -r'])('acl set%s locks the caller out only on request', async (option) => {
   const path = `/handed-over${option.trim()}`;
   const acl = `digest:${digestIdentity('bob', 'secret').id}:cdrwa`;
   await grove(`create ${path}`);
-  const locked = await grove(`--hints acl set ${path} ${acl}${option}`);
-  expect(locked).toMatchObject({ code: 0, err: expect.stringContaining(`you can no longer read ${path}`) as string });
-  expect(await grove(`--hints --auth digest:bob:secret acl set ${path} ${acl}${option}`)).toMatchObject({ code: 0, err: '' });
+  expect(await grove(`acl set ${path} ${acl}${option}`)).toMatchObject(failure(1, '--allow-lockout'));
+  expect(await client.exists(path)).toMatchObject({ aversion: 0 });
+  expect(await grove(`acl set ${path} ${acl}${option} --allow-lockout`)).toMatchObject({ code: 0, err: '' });
+  expect(await grove(`--auth digest:bob:secret acl set ${path} ${acl}${option}`)).toMatchObject({ code: 0, err: '' });
 });

@@ -102,7 +102,7 @@ test('lost permissions are not mistaken for a deletion, and the hidden change is
   await watching.shows('err', 'can read /secret again');
 });
 
-test.each(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const)('%s is forwarded, and ends grove after the run', async (signal) => {
+test.each(['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)('%s is forwarded, and ends grove after the run', async (signal) => {
   const watching = watch('/', `trap 'echo cleaned; exit 9' ${signal.slice(3)}; ulimit -c 0; echo started; while :; do sleep 0.1; done`);
   await watching.shows('out', 'started');
   expect(await watching.stop(signal)).toMatchObject({ code: 0, out: 'started\ncleaned\n' });

@@ -73,7 +73,7 @@ test('the recipes and the shell close a session with a write in flight before th
     const recipes = await connectRecipes({ endpoints, shuffleEndpoints: false, attemptTimeoutMs: 1_000, sessionTimeoutMs: 30_000 });
     const frozen = new UnaryClient(cluster.endpoint(follower));
     const env = { ...process.env, HOME: join(cluster.dataDirectory(leader), '..') };
-    const shell = spawn(process.execPath, [GROVE, '--endpoints', frozen.endpoint, '--timeout', '2', 'shell'], { env });
+    const shell = spawn(process.execPath, [GROVE, '--endpoints', frozen.endpoint, '--timeout', '2', 'shell', '--keep-going'], { env });
     let output = '';
     for (const stream of [shell.stdout, shell.stderr]) stream.on('data', (data) => (output += String(data)));
     try {

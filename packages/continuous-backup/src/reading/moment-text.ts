@@ -8,6 +8,8 @@ const DAY = /^(?:(\d{4}-\d\d-\d\d)(?:t(?=\d))?|(today|yesterday))(?: at(?= ))? ?
 const CLOCK = /^(\d?\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(?:(z|utc)|([+-])(\d\d)(?::?([0-5]\d))?)?$/i;
 const WEEKS = /^(\d+(?:\.\d+)?) ?w(?:eeks?)? ?/;
 const UNIT_WORDS = /\s*(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?\s*/g;
+/** A POSIX time zone without daylight saving time, such as `IST-5:30`. Its offset is UTC minus the local time. */
+const FIXED_ZONE = /^(?:[a-z]{3,}|<[\w+-]+>)([+-]?)(\d\d?)(?::([0-5]\d))?$/i;
 const MINUTE_MS = 60_000;
 
 /** The text is not a moment. The message is a sentence. */
@@ -46,6 +48,7 @@ function timeOf(text: string, nowMs: number): number {
   const [, minute, second = ':00', fraction = '', utc, sign, offsetHours = '0', offsetMinutes = '0'] = CLOCK.exec(clockText) ?? [];
   if (minute === undefined) throw new MomentError(EXPECTED);
   const isLocal = utc === undefined && sign === undefined;
+  if (isLocal) requireKnownZone();
   const aheadMs = isLocal ? -offsetAt(nowMs) : (sign === '-' ? -1 : 1) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * MINUTE_MS;
   // "Today" and "yesterday" are calendar days in the zone of the given time.
   const isToday = givenDate === undefined && dayName.toLowerCase() === 'today';
@@ -63,7 +66,22 @@ function timeOf(text: string, nowMs: number): number {
 
 /** Returns UTC minus the local time. */
 function offsetAt(timeMs: number): number {
-  return new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
+  const [, sign, hours, minutes = '0'] = FIXED_ZONE.exec(process.env['TZ'] ?? '') ?? [];
+  if (hours === undefined) return new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
+  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * MINUTE_MS;
+}
+
+/** For a TZ that is not the name of a zone, Node.js silently uses UTC or ignores daylight saving time. */
+function requireKnownZone(): void {
+  const zone = process.env['TZ'] ?? '';
+  if (zone === '' || FIXED_ZONE.test(zone)) return;
+  try {
+    new Intl.DateTimeFormat('en', { timeZone: zone.replace(/^:/, '') });
+  } catch {
+    throw new MomentError(
+      `The time zone TZ=${zone} is unknown. Set TZ to a name such as Europe/Berlin, or add an offset such as +01:00, or Z.`,
+    );
+  }
 }
 
 /** Converts a local wall-clock time, given as if it were UTC. A change to or from daylight saving time skips or repeats such times. */

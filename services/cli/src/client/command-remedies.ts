@@ -15,8 +15,7 @@ const COMMAND_REMEDIES: readonly (readonly [command: RegExp, code: number, remed
   [
     /^(acl set|setAcl)$/,
     ErrorCode.NOAUTH,
-    'changing an ACL requires the admin permission (a); authenticate with --auth as an identity that has it in `grove acl get` and ' +
-      "`grove access show`, or, if there is none, as the superuser (the replicas' --superuser-digest)",
+    'changing an ACL requires the admin permission (a); authenticate with --auth as an identity that has it, or as the superuser',
   ],
 ];
 
@@ -43,57 +42,51 @@ export function withFileRemedy(message: string): string {
 }
 
 /** Returns the error of the command `name` with a more specific remedy, or unchanged if there is none. */
-export function explainForCommand(name: string, { auth, connection }: Pick<Context, 'auth' | 'connection'>, error: unknown): unknown {
-  const explained = withCommandRemedy(name, auth, error);
-  const message = formatErrorLines(explained);
-  if (connection.tls?.certFile === undefined || !/\bNOAUTH\b|^only administrators/.test(message)) return explained;
-  // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
-  // Node.js returns undefined for an empty subject.
-  const subject = subjectOfLines(new X509Certificate(currentPems(connection.tls).cert ?? '').subject || '');
-  if (subject === '') return explained;
-  return new CliError(
-    `${message}. If \`grove whoami\` does not list x509:${subject}, the client certificate has expired, or the replicas' --client-tls-ca lacks its CA. ` +
-      'An ACL, a rule or --superuser-x509 must name that subject exactly',
-    explained instanceof CliError ? explained.exitCode : 1,
-  );
-}
-
-function withCommandRemedy(name: string, auth: Context['auth'], error: unknown): unknown {
+export function explainForCommand(name: string, context: Pick<Context, 'auth' | 'connection'>, error: unknown): unknown {
   if (!(error instanceof GroveError || error instanceof CliError)) return error;
   const general = formatErrorLines(error);
-  const exitCode = error instanceof CliError ? error.exitCode : 1;
   const refusal = general.replaceAll(SERVER_ADVICE, '');
-  // Some commands already end with a remedy that depends on the credentials.
-  if (refusal !== general)
-    return /GROVE_AUTH/.test(refusal) ? error : new CliError(`${refusal.replace(/\.$/, '')}. ${superuserRemedy(auth)}`, exitCode);
+  if (refusal !== general) {
+    // Some commands already end with a remedy that depends on the credentials.
+    if (/GROVE_AUTH/.test(refusal)) return error;
+    return new CliError(`${refusal.replace(/\.$/, '')}; ${superuserRemedy(context)}`, error instanceof CliError ? error.exitCode : 1);
+  }
   if (error instanceof CliError || error.detail !== '' || hasWildcard(error.path)) return error;
-  const remedy = COMMAND_REMEDIES.find(([command, code]) => code === error.code && command.test(name))?.[2];
-  const message = remedy === undefined ? general : `${error.message} (${remedy})`;
-  const users = error.code === ErrorCode.NOAUTH ? usersOf(auth, 'digest') : [];
-  if (users.length === 0) return remedy === undefined ? error : new CliError(message);
-  return new CliError(
-    `${message.slice(0, -1)}. A digest credential was sent for ${users.join(', ')}: check its password, because a wrong one is not ` +
-      'rejected at login. Users of the access policy need --auth password:USER:PASSWORD)',
-  );
+  const remedy =
+    (error.code === ErrorCode.NOAUTH ? permissionRemedy(context) : undefined) ??
+    COMMAND_REMEDIES.find(([command, code]) => code === error.code && command.test(name))?.[2];
+  return remedy === undefined ? error : new CliError(`${error.message} (${remedy})`);
 }
 
-function usersOf(auth: Context['auth'], wanted: 'digest' | 'password'): string[] {
-  return passwordsOf(auth, wanted).map((credential) => `"${credential.slice(0, credential.indexOf(':'))}"`);
+/** Returns a remedy if the caller has sent a credential that a replica ignores, instead of rejecting it, if it is wrong. */
+function permissionRemedy({ auth, connection }: Pick<Context, 'auth' | 'connection'>): string | undefined {
+  const [users, subject] = [digestUsersOf(auth), subjectOf(connection)];
+  const denied = 'permission denied; see `grove acl get` and `grove access show`';
+  if (users !== '')
+    return `${denied}, and check the digest password of ${users}. A user of the access policy needs --auth password:USER:PASSWORD`;
+  if (subject !== '')
+    return `${denied}. If \`grove whoami\` lacks x509:${subject}, the certificate has expired, or --client-tls-ca lacks its CA`;
+  return undefined;
 }
 
-const DIGEST_SETTING =
-  "--superuser-digest USER:HASH, with HASH from `printf %s 'USER:PASSWORD' | openssl dgst -binary -sha1 | openssl base64` (echo would add a newline)";
+function superuserRemedy({ auth, connection }: Pick<Context, 'auth' | 'connection'>): string {
+  const [users, subject] = [digestUsersOf(auth), subjectOf(connection)];
+  if (users !== '')
+    return `the digest credential of ${users} does not match the replicas' --superuser-digest: check the user name and the password (not its hash)`;
+  const login = "pass --auth digest:USER:PASSWORD (GROVE_AUTH) for the user in the replicas' --superuser-digest";
+  if (auth.length > 0) return `add your identity to the admin role, or ${login}`;
+  return subject === ''
+    ? `${login}, or log in as a member of the admin role`
+    : `add x509:${subject} to the admin role or --superuser-x509, or ${login}`;
+}
 
-function superuserRemedy(auth: Context['auth']): string {
-  const digestUsers = usersOf(auth, 'digest');
-  if (digestUsers.length > 0)
-    return (
-      `The digest credential for ${digestUsers.join(', ')} was sent, but does not match the superuser's, or the replicas have none: check the ` +
-      `user name and the password (not its hash) in --auth, GROVE_AUTH or --auth-file, and that every replica has ${DIGEST_SETTING}`
-    );
-  const login = "pass --auth digest:USER:PASSWORD (or set GROVE_AUTH) for the user in the replicas' --superuser-digest";
-  return auth.length === 0
-    ? `No password or token was sent: ${login}, or --auth password:USER:PASSWORD for a member of the admin role. ` +
-        `If the cluster has no superuser yet, restart each replica with ${DIGEST_SETTING}`
-    : `The credential that was sent is not a superuser's: add its identity to the admin role, or ${login}`;
+function digestUsersOf(auth: Context['auth']): string {
+  return passwordsOf(auth, 'digest')
+    .map((credential) => `"${credential.slice(0, credential.indexOf(':'))}"`)
+    .join(', ');
+}
+
+function subjectOf({ tls }: Context['connection']): string {
+  // Node.js returns undefined for an empty subject, although the declared type is string.
+  return tls?.certFile === undefined ? '' : subjectOfLines(new X509Certificate(currentPems(tls).cert ?? '').subject || '');
 }

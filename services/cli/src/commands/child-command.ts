@@ -9,7 +9,7 @@ export function requireSeparator(command: Command, words: readonly string[], usa
   const separator = rawArgs.indexOf('--');
   if (separator === -1) command.error(`error: put -- before the command to run, as in \`${usage}\``);
   if (rawArgs.length - separator - 1 !== words.length) command.error(`error: wrong number of arguments before --; expected \`${usage}\``);
-  if (words[0] === '') command.error('error: the command after -- is empty; check the variable that should name it');
+  if ((words[0] ?? '') === '') command.error('error: the command after -- is empty; check the variable that should name it');
 }
 
 /** Returns the arguments as they were typed. Commander removes `--` from the parsed ones, and its type declarations omit `rawArgs`. */

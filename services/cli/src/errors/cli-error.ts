@@ -33,7 +33,7 @@ const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove put` to replace its data'],
   [
     ErrorCode.NOAUTH,
-    `permission denied; ${IDENTITY_HINT} and the permissions with \`grove acl get\` (of the parent, to create or delete) and \`grove access show\`, or authenticate with --auth. If no identity has the permission, the superuser (the replicas' --superuser-digest) can repair the ACL with \`grove acl set\``,
+    'permission denied; authenticate with --auth, or compare `grove whoami` with `grove acl get` (of the parent, to create or delete) and `grove access show`',
   ],
   [ErrorCode.AUTHFAILED, LOGIN_HINT],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],

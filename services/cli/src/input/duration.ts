@@ -4,13 +4,21 @@ import { InvalidArgumentError } from 'commander';
 export interface DurationRule {
   /** The unit of a number without a unit, and of the parser's result. */
   readonly unit: 's' | 'ms';
+  readonly requiresUnit?: boolean;
   readonly allowsZero?: boolean;
   readonly maxMs?: number;
 }
 
 /** Returns a parser for durations such as `500ms`, `30s` and `1h30m`. A result in milliseconds is always an integer. */
-export function durationIn({ unit, allowsZero = false, maxMs = Number.MAX_SAFE_INTEGER }: DurationRule): (text: string) => number {
+export function durationIn({
+  unit,
+  requiresUnit = false,
+  allowsZero = false,
+  maxMs = Number.MAX_SAFE_INTEGER,
+}: DurationRule): (text: string) => number {
   return (text) => {
+    if (requiresUnit && parseDuration(text) === null)
+      throw new InvalidArgumentError('Expected a duration with a unit, such as 500ms, 30s, 1h30m or 7d.');
     const ms = millisecondsOf(text, UNIT_MS[unit]);
     if (!(ms >= 0)) {
       throw new InvalidArgumentError(

@@ -4,6 +4,7 @@ const NOW_MS = Date.UTC(2026, 5, 1, 12);
 
 /** Simulates Central European Time in 2026. */
 beforeEach(() => {
+  jest.replaceProperty(process, 'env', {});
   const [summerStartMs, summerEndMs] = [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 9, 25, 1)];
   jest.spyOn(Date.prototype, 'getTimezoneOffset').mockImplementation(function (this: Date) {
     return this.getTime() >= summerStartMs && this.getTime() < summerEndMs ? -120 : -60;
@@ -55,6 +56,21 @@ test.each([
   ['99999d ago', 'before 1970'],
 ])('rejects %j', (text, message) => {
   expect(() => momentOf(text, NOW_MS)).toThrow(message);
+});
+
+test.each([
+  ['IST-5:30', '09:00'],
+  ['<-03>3', '17:30'],
+  ['Europe/Berlin', '13:30'],
+])('a local time with TZ=%s is %s UTC', (zone, time) => {
+  process.env['TZ'] = zone;
+  expect(momentOf('2026-01-31T14:30', NOW_MS)).toEqual(new Date(`2026-01-31T${time}Z`));
+});
+
+test.each(['CET-1CEST,M3.5.0,M10.5.0/3', 'Europe/Berln'])('with TZ=%s, a time needs an offset', (zone) => {
+  process.env['TZ'] = zone;
+  expect(() => momentOf('2026-01-31T14:30', NOW_MS)).toThrow(`TZ=${zone} is unknown`);
+  expect(momentOf('2026-01-31T14:30Z', NOW_MS)).toEqual(new Date('2026-01-31T14:30Z'));
 });
 
 test.each([

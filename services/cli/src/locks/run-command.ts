@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { formatError, usageError } from '../errors/cli-error';
-import { isUnderNohup, survivesHangup } from '../output/hangup';
+import { hasNoTerminal, isUnderNohup, survivesHangup } from '../output/hangup';
 import { reportZombies } from './first-process';
 import { startWatchdog } from './job-watchdog';
 import { isInBackground, leavesOf, ownSession, sharedSession } from './job-processes';
@@ -60,6 +60,8 @@ export interface CommandOptions {
   readonly note: (line: string) => void;
   /** What would expire if this process were suspended. If set, Ctrl-Z is ignored. */
   readonly holds?: 'the lock' | 'the registration';
+  /** True if the command is a service, for which a SIGHUP without a terminal is a request to reload. */
+  readonly isService?: boolean;
   /** Default: the streams of this process. */
   readonly stdio?: StdioOptions;
   /** Gives the command its own POSIX session even at a terminal, so that Ctrl-C reaches it only through this process. */
@@ -90,7 +92,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   // the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
   const forwardSignal = (name: NodeJS.Signals): void => {
     if (name === 'SIGINT' && isAtTerminal && !isInBackground()) return;
-    if (name === 'SIGHUP' && survivesHangup() && !isUnderNohup) return;
+    if (name === 'SIGHUP' && survivesHangup() && !isUnderNohup && !(hasNoTerminal && options.isService === true)) return;
     const forward = (): void => (CONTROL_SIGNALS.some((each) => each === name) ? void child?.kill(name) : kill(name));
     if (onSignal === undefined) forward();
     else onSignal(name, forward);

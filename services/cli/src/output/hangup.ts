@@ -16,19 +16,20 @@ export const isUnderNohup = basename(process.env['_'] ?? '') === 'nohup' || pare
 const LOGOUT_MS_MAX = 2_000;
 const POLL_MS = 1_000;
 
+const isRedirected = ![0, 1, 2].some((descriptor) => isatty(descriptor));
+
+/** Without a terminal, `nohup` may leave no trace at all. No logout can happen either, so SIGHUP never means that this process must end. */
+export const hasNoTerminal = isRedirected && !hasControllingTerminal();
+
 /** Other shells leave only one trace: `nohup` redirects every standard stream that is a terminal. */
-const mayBeUnderNohup =
-  !isUnderNohup &&
-  ![0, 1, 2].some((descriptor) => isatty(descriptor)) &&
-  hasControllingTerminal() &&
-  !/^(bash|zsh)$/m.test(readOrEmpty(`/proc/${process.ppid}/comm`));
+const mayBeUnderNohup = !isUnderNohup && isRedirected && !hasNoTerminal && !/^(bash|zsh)$/m.test(readOrEmpty(`/proc/${process.ppid}/comm`));
 
 let logoutMs = Infinity;
 if (mayBeUnderNohup) setInterval(noteLogout, POLL_MS).unref();
 
 /** Returns true if a SIGHUP that arrives now must not end this process. */
 export function survivesHangup(): boolean {
-  if (!mayBeUnderNohup) return isUnderNohup;
+  if (!mayBeUnderNohup) return isUnderNohup || hasNoTerminal;
   noteLogout();
   return logoutMs !== Infinity && performance.now() - logoutMs < LOGOUT_MS_MAX;
 }

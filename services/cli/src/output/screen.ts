@@ -70,9 +70,6 @@ export function screenOf(terminal: Terminal, forcesHints = false): Screen {
     isInteractive: terminal.isInteractive,
     isNoteInteractive: terminal.isNoteInteractive === true,
     hasColors: terminal.hasColors === true,
-    get hasInput() {
-      return terminal.hasInput === true;
-    },
     readStdin: () => terminal.readStdin(),
     ...(terminal.readLines !== undefined && { readLines: terminal.readLines }),
     ask: ask && ((question) => ask(escapeControlsInLine(question))),

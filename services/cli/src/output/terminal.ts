@@ -35,14 +35,12 @@ export interface Terminal {
   readonly isNoteInteractive?: boolean;
   /** True if colors are supported and not disabled. */
   readonly hasColors?: boolean;
-  /** True if stdin is a pipe, file or socket, and so may contain input. */
-  readonly hasInput?: boolean;
   readStdin(): Promise<Uint8Array>;
   /** Returns the lines of stdin as they arrive. Absent if the command does not own stdin, as in `grove shell`. */
   readonly readLines?: (() => AsyncIterable<string>) | undefined;
   /** Asks a question and returns the answer, or null if the input ends. Absent unless stdin and stderr are TTYs. */
   readonly ask?: ((question: string) => Promise<string | null>) | undefined;
-  /** Resolves at the first SIGINT or SIGTERM, or at a SIGHUP unless this process runs under `nohup`. */
+  /** Resolves at the first SIGINT or SIGTERM, or at a SIGHUP unless this process runs under `nohup` or has no terminal. */
   readonly interrupted: Promise<void>;
 }
 
@@ -81,10 +79,6 @@ export function processTerminal(): Terminal {
     isNoteInteractive: process.stderr.isTTY,
     // Use colors only if NO_COLOR is not set (see no-color.org) and the terminal type supports them.
     hasColors: process.stdout.isTTY && !process.env['NO_COLOR'] && process.stdout.hasColors(),
-    get hasInput() {
-      const input = fstatSync(0);
-      return input.isFIFO() || input.isFile() || input.isSocket();
-    },
     readStdin: async () => {
       const pieces: Buffer[] = [];
       for await (const piece of process.stdin) pieces.push(Buffer.from(piece as Uint8Array));

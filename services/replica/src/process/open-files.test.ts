@@ -1,7 +1,18 @@
 import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { BufferGcTrigger } from './buffer-gc-trigger';
-import { OpenFiles } from './open-files';
+import { OpenFiles, logConnectionCap } from './open-files';
+
+test.each([
+  [1_024, true, 0],
+  [256, true, 1],
+  [20_000, false, 1],
+  [65_536, false, 0],
+])('with a limit of %i, a replica (only on loopback: %s) logs %i warnings', (limit, isLocal, warnings) => {
+  const log = jest.fn();
+  logConnectionCap({ connectionsMax: 50_000, workers: 0 }, isLocal, { log }, new OpenFiles(limit));
+  expect(log).toHaveBeenCalledTimes(warnings);
+});
 
 test('client connections leave file descriptors for peers and storage', async () => {
   const files = new OpenFiles(256);

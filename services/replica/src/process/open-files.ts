@@ -70,15 +70,23 @@ function openFileLimit(): number {
 /** A single shared instance, because the open-file limit applies to the whole process. */
 export const openFiles = new OpenFiles(openFileLimit());
 
-/** Warns if the open-file limit allows fewer client connections than configured. Each worker process has its own limit. */
-export function logConnectionCap(client: { readonly connectionsMax: number; readonly workers: number }, logger: Logger): void {
-  const allowed = openFiles.shares.client * Math.max(1, client.workers);
-  if (allowed >= client.connectionsMax) return;
+/** The client connections that are enough for a replica that only its own machine can reach, as with `grove start`. */
+const LOCAL_CONNECTIONS = 500;
+
+/** Warns if the open-file limit allows fewer client connections than the replica needs. Each worker process has its own limit. */
+export function logConnectionCap(
+  client: { readonly connectionsMax: number; readonly workers: number },
+  isLocal: boolean,
+  logger: Pick<Logger, 'log'>,
+  { shares, limit } = openFiles,
+): void {
+  const allowed = shares.client * Math.max(1, client.workers);
+  if (allowed >= client.connectionsMax || (isLocal && allowed >= LOCAL_CONNECTIONS)) return;
   logger.log(
     'warn',
     'the open-file limit allows fewer connections than --client-connections-max; raise the limit (ulimit -n, LimitNOFILE) to allow more',
     {
-      openFileLimit: openFiles.limit,
+      openFileLimit: limit,
       configured: client.connectionsMax,
       allowed,
     },

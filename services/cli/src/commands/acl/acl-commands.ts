@@ -33,6 +33,7 @@ export function addAclCommands(program: Command, toAction: ToAction): void {
   addRecursiveOption(acl.command('set <path> <list>').description("replace a znode's ACL"), 'also replace the ACLs of all descendants')
     .option('-v, --version <number>', 'fail unless the current ACL version (aversion) equals this number', parseInteger)
     .option('-s, --stat', "print the znode's metadata afterwards")
+    .option('--allow-lockout', 'set an ACL that names none of your identities')
     .option(...skipHiddenOption)
     .addHelpText('after', aclHelp)
     .action(toAction(setAcl));

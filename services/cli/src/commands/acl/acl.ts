@@ -1,13 +1,14 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import type { Acl, GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withReader } from '../../client/znode-reader';
 import type { AtOption } from '../../client/znode-reader';
-import { hasCode } from '../../errors/cli-error';
+import { CliError } from '../../errors/cli-error';
 import { json, statTable, table } from '../../output/format';
+import { locksOut } from './lockout';
 import { walkTree } from '../../client/walk-tree';
 
 /** Implements `grove acl get`, `acl set` and `whoami`. */
@@ -29,35 +30,34 @@ export async function setAcl(
   context: Context,
   path: string,
   text: string,
-  options: { readonly version?: number; readonly recursive?: boolean; readonly stat?: boolean; readonly skipHidden?: boolean },
+  options: {
+    readonly version?: number;
+    readonly recursive?: boolean;
+    readonly stat?: boolean;
+    readonly skipHidden?: boolean;
+    readonly allowLockout?: boolean;
+  },
 ): Promise<void> {
   checkPath(path);
   const acl = parseAcl(text);
   const { terminal } = context;
   await withClient(context, async (client) => {
+    if (options.allowLockout !== true && locksOut(acl, await client.whoAmI(), context.auth)) {
+      throw new CliError(
+        `the ACL names none of your identities, so you would lose access to ${path}; add one (see \`grove whoami\`), or pass --allow-lockout`,
+      );
+    }
     if (options.recursive === true) {
       if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
         throw new GroveError(ErrorCode.BADVERSION, path);
       await requireVisibleSubtree(context, client, path, options.skipHidden);
       const changed = await setAclRecursively(client, path, acl);
       if (context.output === 'json') terminal.out(json({ path, changed }));
-      return warnIfLockedOut(context, client, path, acl);
+      return;
     }
     const { stat, zxid } = await client.setAcl(path, acl, options.version === undefined ? {} : { version: options.version });
     if (context.output === 'json') terminal.out(json({ path, zxid, stat }));
     else if (options.stat === true) terminal.out(statTable(stat));
-    await warnIfLockedOut(context, client, path, acl);
-  });
-}
-
-/** Handing a znode over to another identity is legitimate, so losing access to it is only a warning. */
-async function warnIfLockedOut({ terminal }: Context, client: GroveClient, path: string, acl: readonly Acl[]): Promise<void> {
-  if (!terminal.showsHints || acl.some(({ identity }) => identity.scheme === 'world' || identity.scheme === 'auth')) return;
-  await client.getAcl(path).catch((error: unknown) => {
-    if (!hasCode(error, ErrorCode.NOAUTH)) return;
-    terminal.hint(
-      `warning: you can no longer read ${path} or change its ACL. To undo this, authenticate with --auth as an identity that has the admin permission (a) in the new ACL, or as the superuser`,
-    );
   });
 }
 

@@ -1,7 +1,8 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
+import { rawArgumentsOf, requireSeparator } from '../child-command';
 import { parsePositiveInteger, lazily } from '../declaration';
-import type { Handler, ToAction } from '../declaration';
+import type { ToAction } from '../declaration';
 import { addRegisterCommand } from './register-command';
 import { durationIn } from '../../input/duration';
 
@@ -26,7 +27,8 @@ Processes and signals:
   - The lock is released after COMMAND and all processes that it started have exited. To leave a daemon running,
     start it with setsid.
   - SIGINT, SIGTERM, SIGHUP, SIGQUIT and similar signals are forwarded to these processes. In the foreground of
-    a terminal, SIGINT is not forwarded, because Ctrl-C reaches them directly.
+    a terminal, SIGINT is not forwarded, because Ctrl-C reaches them directly. If grove has no terminal,
+    grove lock ignores SIGHUP.
   - If the session cannot be renewed in time, or grove is killed, the processes get SIGTERM and then SIGKILL
     within 2.5 seconds, before the next holder can start.
   - Ctrl-Z is ignored. If grove is suspended with SIGSTOP, it loses the lock when its session expires, but
@@ -81,25 +83,22 @@ Examples:
   grove holders /locks/report -f                         print the list again after every change
   grove holders /locks/report --output json | jq -r '.[] | select(.holds) | .name'`;
 
-export function addLockCommands(program: Command, toAction: ToAction, args: readonly string[]): void {
-  // Without `--`, grove takes the options that it knows, even if they were meant for COMMAND.
-  const warnAboutTakenOptions =
-    (handler: Handler): Handler =>
-    (context, ...received) => {
-      const [path, [name]] = received as unknown as [string, string[]];
-      const rest = args.slice(args.indexOf(name ?? '', args.indexOf(path) + 1));
-      const taken = args.includes('--') ? undefined : rest.find((word) => /^--?[a-z]/i.test(word));
-      if (taken !== undefined)
-        context.terminal.hint(
-          `warning: ${taken.split('=')[0]} is taken as an option of grove; to pass it to ${name}, put -- before ${name}`,
-        );
-      return handler(context, ...received);
-    };
+export function addLockCommands(program: Command, toAction: ToAction): void {
   const running = (name: string, description: string): Command =>
     program
       .command(`${name} <path> <command...>`)
       .usage('[options] PATH -- COMMAND [ARGS...]')
       .description(description)
+      .hook('preAction', (command) => {
+        // Without `--`, grove takes the options that it knows, even if they were meant for COMMAND.
+        const words = command.args.slice(1);
+        if (
+          rawArgumentsOf(command)
+            .slice(-words.length)
+            .some((typed, index) => typed !== words[index])
+        )
+          requireSeparator(command, words, `grove ${name} PATH -- COMMAND`);
+      })
       .option(
         '-w, --wait <duration>',
         'maximum time to wait before exiting with code 75, such as 30s or 5m; a bare number is seconds, and 0 means do not wait (default: no limit)',
@@ -116,11 +115,11 @@ export function addLockCommands(program: Command, toAction: ToAction, args: read
     .option('--shared', 'acquire a shared (read) lock')
     .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
     .addHelpText('after', lockHelp)
-    .action(toAction(warnAboutTakenOptions(lock)));
+    .action(toAction(lock));
   running('elect', 'join a leader election and run a command while this process is the leader; rejoins the election if leadership is lost')
     .option('--once', 'exit with code 1 if leadership is lost, instead of rejoining the election')
     .addHelpText('after', electHelp)
-    .action(toAction(warnAboutTakenOptions(elect)));
+    .action(toAction(elect));
   program
     .command('holders <path>')
     .description('list the holders and waiters of a lock, semaphore or election')

@@ -42,14 +42,14 @@ export function lock(context: Context, path: string, command: readonly string[],
   if (shared === true && permits !== undefined) throw usageError('--shared and --permits cannot be used together');
   if (options.naming === 'kazoo' && permits !== undefined)
     throw usageError("--naming kazoo cannot be used with --permits, because a semaphore cannot share a path with kazoo's Semaphore");
-  return holdAndRun(context, path, command, options, true, (grove, waiting) => {
+  return holdAndRun(context, path, command, options, { isOnce: true, isService: false }, (grove, waiting) => {
     if (permits !== undefined) return grove.semaphore(path, permits, waiting);
     return shared === true ? grove.readLock(path, waiting) : grove.lock(path, waiting);
   });
 }
 
 export function elect(context: Context, path: string, command: readonly string[], options: ElectOptions): Promise<number> {
-  return holdAndRun(context, path, command, options, options.once === true, (grove, waiting, isRejoining) =>
+  return holdAndRun(context, path, command, options, { isOnce: options.once === true, isService: true }, (grove, waiting, isRejoining) =>
     grove.campaign(path, waiting, isRejoining),
   );
 }
@@ -59,7 +59,7 @@ async function holdAndRun(
   path: string,
   command: readonly string[],
   { wait, name, naming }: WaitingOptions,
-  isOnce: boolean,
+  { isOnce, isService }: { readonly isOnce: boolean; readonly isService: boolean },
   acquire: Acquire,
 ): Promise<number> {
   if (checkPath(path) === '/') throw usageError('the root cannot be used as a lock; specify a path such as /locks/report');
@@ -88,6 +88,7 @@ async function holdAndRun(
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
         signal: hold.signal,
         holds: 'the lock',
+        isService,
       });
       if (hold.isHeld) return code;
       const lost = `${formatError(hold.signal.reason)}. The command has exited (exit code ${code})`;

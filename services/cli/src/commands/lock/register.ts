@@ -39,6 +39,7 @@ export async function register(
       environment: {},
       signal: terminating.signal,
       holds: 'the registration',
+      isService: true,
       isDetached: true,
       onSignal: (name, forward) => {
         isStopping ||= STOP_SIGNALS.has(name);

@@ -16,9 +16,9 @@ export async function setQuota(
   const quota = { countHard: count, countSoft, bytesHard: bytes, bytesSoft };
   if (Object.values(quota).every((limit) => limit < 0))
     throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
-  const { zxid } = await withClient(context, (client) => client.setQuota(path, quota));
   if ((count > 0 && countSoft > count) || (bytes > 0 && bytesSoft > bytes))
-    context.terminal.hint('warning: a soft limit is above its hard limit, so it never warns; set it below the hard limit');
+    throw usageError('a soft limit above its hard limit would never warn; set it below the hard limit');
+  const { zxid } = await withClient(context, (client) => client.setQuota(path, quota));
   if (context.output === 'json') context.terminal.out(json({ path, quota, zxid }));
 }
 

@@ -12,7 +12,7 @@ export async function complete(
   words: readonly string[],
   line: string | undefined,
 ): Promise<string> {
-  const before = (line === undefined ? words : readLine(line).words).slice(0, -1);
+  const before = (line === undefined ? words : readLine(line, 'posix').words).slice(0, -1);
   // Parse the global options in the command line being completed, to find out which cluster to query.
   try {
     program.parseOptions([...before]);

@@ -66,7 +66,7 @@ test.each([
     ['a b', 'a c'],
   ],
 ])('in the shell, the matches %j close the quote only if there is one', async (matches, found) => {
-  const inShell = { ...sources, paths: (): Promise<string[]> => Promise.resolve(matches), closesQuotes: true };
+  const inShell = { ...sources, paths: (): Promise<string[]> => Promise.resolve(matches), dialect: 'grove' as const };
   expect(await completionOf(program, 'get "a', inShell)).toMatchObject({ found });
 });
 

@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type { Completer } from './completer';
 import { quoted, readLine } from './words';
+import type { Dialect } from './words';
 import { ZNODE_ARGUMENTS } from './working-directory';
 
 export interface CompletionSources {
@@ -10,8 +11,8 @@ export interface CompletionSources {
   readonly files: Completer;
   /** True if `paths` also completes relative paths. */
   readonly hasRelativePaths?: boolean;
-  /** True to close an open quote after the only matching znode. Unix shells do that themselves. */
-  readonly closesQuotes?: boolean;
+  /** Default: 'posix'. Such a shell itself closes an open quote after the only matching znode. */
+  readonly dialect?: Dialect;
 }
 
 /** Names of the command arguments, as shown in the help, that are completed as a local file. */
@@ -88,7 +89,8 @@ export interface Completion {
 
 /** Returns the completions for the word at the cursor. `line` is the text before the cursor, without the program name. */
 export async function completionOf(program: Command, line: string, sources: CompletionSources): Promise<Completion> {
-  const { words, quote, isInWord } = readLine(line);
+  const { dialect = 'posix' } = sources;
+  const { words, quote, isInWord } = readLine(line, dialect);
   const all = isInWord ? words : [...words, ''];
   const znodes = new Set<string>();
   const paths: Completer = async (prefix) => {
@@ -98,12 +100,11 @@ export async function completionOf(program: Command, line: string, sources: Comp
   };
   const found = await candidatesOf(program, all, { ...sources, paths });
   // Do not append a space to a completed znode path or directory, because the user may want to continue the path.
-  const pathEnd = (word: string): string =>
-    sources.closesQuotes === true && found.length === 1 && !word.endsWith('/') ? (quote ?? '') : '';
+  const pathEnd = (word: string): string => (dialect === 'grove' && found.length === 1 && !word.endsWith('/') ? (quote ?? '') : '');
   const end = (word: string): string => (znodes.has(word) || /^\/|\/$/.test(word) ? pathEnd(word) : `${quote ?? ''} `);
   return {
-    typed: quoted(all[all.length - 1] ?? '', quote),
-    found: found.map((each) => `${quoted(each, quote)}${end(each)}`),
+    typed: quoted(all[all.length - 1] ?? '', quote, dialect),
+    found: found.map((each) => `${quoted(each, quote, dialect)}${end(each)}`),
     isQuoted: quote !== null,
   };
 }

@@ -1,39 +1,32 @@
+import { fstatSync, readFileSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
-import { textEncodingOf } from '@grove/wire/dist/encoding/text-file';
+import { NOT_TEXT, textEncodingOf } from '@grove/wire/dist/encoding/text-file';
+import { usageError } from '../../errors/cli-error';
 
-/** Decodes a script as it arrives, by the rules of `decodeTextFile`. */
-export class ScriptInput {
-  private hasInvalidBytes = false;
+/** Returns the text of standard input. A file is decoded at once, so that invalid bytes stop a script before its first command. */
+export function readScript(): AsyncGenerator<string> {
+  return decodeScript(fstatSync(0).isFile() ? [readFileSync(0)] : process.stdin);
+}
 
-  async *decode(source: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-    let pending = Buffer.alloc(0);
-    let decoder: TextDecoder['decode'] | undefined;
-    for await (const chunk of source) {
-      pending = Buffer.concat([pending, chunk]);
-      // The first two bytes determine the encoding.
-      if (decoder === undefined && pending.length < 2) continue;
-      decoder ??= this.decoderFor(pending);
-      yield decoder(pending, { stream: true });
+/** Decodes a script as it arrives, by the rules of `decodeTextFile`. Throws instead of yielding any part of an invalid chunk. */
+export async function* decodeScript(source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<string> {
+  let pending = Buffer.alloc(0);
+  let decoder: TextDecoder | undefined;
+  const decode = (stream: boolean): string => {
+    decoder ??= new TextDecoder(textEncodingOf(pending), { fatal: true });
+    try {
+      const text = decoder.decode(pending, { stream });
       pending = Buffer.alloc(0);
+      if (!text.includes('\0')) return text;
+    } catch {
+      // Reported below.
     }
-    yield (decoder ?? this.decoderFor(pending))(pending, { stream: false });
+    throw usageError(`the script ${NOT_TEXT}`);
+  };
+  for await (const chunk of source) {
+    pending = Buffer.concat([pending, chunk]);
+    // The first two bytes determine the encoding.
+    if (decoder !== undefined || pending.length >= 2) yield decode(true);
   }
-
-  /** Returns true if `text` contains a NUL character, or a replacement character for invalid bytes. */
-  isCorrupted(text: string): boolean {
-    return text.includes('\0') || (this.hasInvalidBytes && text.includes('\ufffd'));
-  }
-
-  private decoderFor(start: Uint8Array): TextDecoder['decode'] {
-    const lenient = new TextDecoder(textEncodingOf(start));
-    const strict = new TextDecoder(lenient.encoding, { fatal: true });
-    return (bytes, options) => {
-      try {
-        strict.decode(bytes, options);
-      } catch {
-        this.hasInvalidBytes = true;
-      }
-      return lenient.decode(bytes, options);
-    };
-  }
+  yield decode(false);
 }

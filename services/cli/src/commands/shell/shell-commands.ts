@@ -20,7 +20,8 @@ Commands that exist only in the shell:
   cd [PATH]   change the working directory (default: /); "cd -" returns to the previous one
   pwd         print the working directory
 
-The shell also accepts zkCli's delete, deleteall, getAcl, setAcl, getAllChildrenNumber and getEphemerals.
+The shell also accepts zkCli's delete, deleteall, getAcl, setAcl, getAllChildrenNumber and getEphemerals, and
+its create -t with a number of milliseconds.
 
 Znode arguments can be relative to the working directory and can contain . and .. segments. Local file names, and
 the paths inside a file for multi, are not affected.
@@ -36,8 +37,9 @@ Keys:
 
 Ctrl-R (history search) is not supported.
 
-Words are split as in a Unix shell ('two words', "it's", two\\ words), but nothing is expanded. A backslash at
-the end of a line continues the command; otherwise, quotes cannot span lines. A JSON object or array needs no
+Words are split as in a Unix shell ('two words', "it's", two\\ words), but nothing is expanded. Outside quotes, a
+backslash escapes only a space, a quote or #, so CORP\\bob is stored as typed; two in a row are an error. A backslash
+at the end of a line continues the command; otherwise, quotes cannot span lines. A JSON object or array needs no
 quoting: set /a {"leader": 2} stores it as typed.
 
 A comment is a line that starts with #, or follows a lone # after all of a command's arguments, including the
@@ -49,8 +51,10 @@ An unquoted # at the start of such an argument is an error, which ends a script,
   rm /a #old config                 words follow it in rm, and it is not the first path
 
 Global options apply to every command in the shell, for example: grove --auth digest:bob:secret shell
-To run commands from a file, use grove shell < FILE. The exit code is that of the last command. A failed cd
-ends the script. The file can be UTF-8, or UTF-16 with a byte order mark.`;
+
+To run a script, use grove shell < FILE. It stops at the first command that fails, including an exists that prints
+false, and exits with that command's code. It also fails if its ephemeral znodes are lost. A script can be UTF-8,
+or UTF-16 with a byte order mark. Invalid bytes stop a file before its first command, and a pipe when they arrive.`;
 
 const completionHelp = `
 Setup:
@@ -88,8 +92,11 @@ export function addShellCommands(program: Command, { loadContext, terminal, shel
   program
     .command('shell')
     .description('start an interactive shell with history and tab completion')
+    .option('--keep-going', 'continue a script after a failed command other than cd; the exit code is that of the first failure')
     .addHelpText('after', shellHelp)
-    .action(async () => end(await shell(terminal, await loadContext(), shellProgram)));
+    .action(async ({ keepGoing }: { readonly keepGoing?: boolean }) =>
+      end(await shell(terminal, await loadContext(), shellProgram, keepGoing === true)),
+    );
   program
     .command('completion')
     .description('print a completion script for bash, zsh or fish')

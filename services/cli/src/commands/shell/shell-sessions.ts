@@ -12,6 +12,8 @@ const CLOSE_TIMEOUT_MS = 2_000;
  */
 export class ShellSessions {
   readonly earlierWrites = new EarlierWrites();
+  /** True after a session has ended unexpectedly, and its ephemeral znodes with it. */
+  hasLostZnodes = false;
   private readonly clients = new Map<string, GroveClient>();
 
   /** `notify` prints a line, possibly while the user is typing. */
@@ -58,6 +60,7 @@ export class ShellSessions {
         if (isSuspended) this.notify(`grove: ${session} has reconnected and still has its ephemeral znodes`);
       } else {
         this.clients.delete(key);
+        this.hasLostZnodes = true;
         this.notify(`grove: ${session} ${state === 'EXPIRED' ? 'expired' : 'ended'}, so its ephemeral znodes are lost; create them again`);
       }
       isSuspended = state === 'SUSPENDED';

@@ -3,9 +3,8 @@ import { clearLine, createInterface, cursorTo } from 'node:readline';
 import type { Interface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { Command } from 'commander';
-import { NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import type { Context } from '../../client/context';
-import { usageError } from '../../errors/cli-error';
+import { CliError, usageError } from '../../errors/cli-error';
 import { homeDirectory } from '../../files/home-directory';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { screenOf } from '../../output/screen';
@@ -16,16 +15,17 @@ import { withoutComment } from './comments';
 import { afterLastSlash, completionOf } from './completion';
 import { HISTORY_MAX, History } from './history';
 import { localFiles } from './local-files';
-import { ScriptInput } from './script-input';
+import { readScript } from './script-input';
 import { ShellSessions } from './shell-sessions';
-import { readLine, wordsOf } from './words';
+import { readLine } from './words';
+import type { TypedLine } from './words';
 import { WorkingDirectory } from './working-directory';
 import { ZnodePaths } from './znode-paths';
 
 const CONTINUATION_PROMPT = '> ';
 const USAGE_ERROR = 2;
 const AMBIGUOUS_COMMENT = '# could begin an argument or a comment; quote the argument, or move the comment to its own line';
-const INVALID_ENCODING = `the input ${NOT_TEXT}`;
+const INTERRUPTED = 130;
 
 /** The state that lasts from one line of the shell to the next. */
 export interface ShellState {
@@ -43,12 +43,13 @@ export interface ShellProgram {
 
 /**
  * Runs the interactive shell. Ctrl-C interrupts the running command or clears the line. Ctrl-D, `exit` and `quit` leave the shell. Returns
- * the exit code of the last command.
+ * the exit code of the last command, or in a script that of the first command that failed.
  */
-export async function shell(terminal: Terminal, context: () => Context, program: ShellProgram): Promise<number> {
+export async function shell(terminal: Terminal, context: () => Context, program: ShellProgram, keepsGoing: boolean): Promise<number> {
   const { stdin, stdout } = process;
   const { note } = screenOf(terminal);
   const isTyped = stdin.isTTY && stdout.isTTY;
+  const isScript = !stdin.isTTY;
   await using paths = new ZnodePaths(context);
   let isRunning = false;
   const directory = new WorkingDirectory();
@@ -66,9 +67,8 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   const prompt = (): string => `grove:${escapeControlsInLine(directory.current)}> `;
   const home = homeDirectory();
   const history = home === null ? null : new History(join(home, '.grove_history'));
-  const script = new ScriptInput();
   const lines = createInterface({
-    input: stdin.isTTY ? stdin : Readable.from(script.decode(stdin)),
+    input: isScript ? Readable.from(readScript()) : stdin,
     ...(!isTyped && { crlfDelay: Infinity }),
     output: stdout,
     terminal: isTyped,
@@ -81,7 +81,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
         paths: directory.completer(paths.of),
         files: localFiles,
         hasRelativePaths: true,
-        closesQuotes: true,
+        dialect: 'grove',
       })
         .then(afterLastSlash)
         .then(({ typed, found }) => done(null, [found, typed]));
@@ -110,74 +110,75 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     lines.prompt();
   });
   process.on('SIGINT', () => interrupt());
-  for (const signal of ['SIGTERM', 'SIGHUP'] as const) {
-    process.once(signal, () => {
-      interrupt();
-      lines.close();
-    });
-  }
   let exitCode = 0;
-  let isLeft = false;
+  const stop = (): void => {
+    if (isScript) exitCode = INTERRUPTED;
+    interrupt();
+    lines.close();
+  };
+  if (isScript) void terminal.interrupted.then(stop);
+  else for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.once(signal, stop);
   const flush = flushUnlessStalled(terminal.interrupted);
+  const refuse = (problem: string): number => {
+    note(`grove: ${problem}`);
+    return USAGE_ERROR;
+  };
+  /** Returns the exit code of a complete line. */
+  const runLine = async (line: string, { words, quote, hasDoubleBackslash }: TypedLine): Promise<number> => {
+    const [subcommand] = words;
+    if (quote !== null) return refuse('unterminated quote; close it or escape it with \\');
+    if (hasDoubleBackslash) return refuse('\\\\ could mean one backslash or two; put the text in single quotes');
+    if (subcommand === 'shell') return refuse('already in the shell');
+    if (subcommand === 'exit' || subcommand === 'quit') return refuse(`${subcommand} takes no arguments`);
+    history?.add(line);
+    // Leave raw mode while the command runs, so that Ctrl-C arrives as SIGINT.
+    if (isOpen) lines.pause();
+    if (isTyped) stdin.setRawMode(false);
+    const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
+    isRunning = true;
+    const lineTerminal = atPrompt(terminal, interrupted, isTyped ? lines : null);
+    const code = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, lineTerminal, state);
+    isRunning = false;
+    interrupt = () => undefined;
+    if (isTyped && isOpen) stdin.setRawMode(true);
+    if (isOpen) lines.resume();
+    return isTyped || (await flush()) ? code : INTERRUPTED;
+  };
+  let isLeft = false;
   let lineNumber = 0;
   lines.prompt();
-  for await (const typed of untilError(lines)) {
-    lineNumber += 1;
-    // Strip the byte order mark of each script, if several are concatenated.
-    const line = withoutComment(commands, continued === null ? typed.replace(/^\ufeff/, '') : continued + typed);
-    if (line === null || script.isCorrupted(line)) {
-      note(`grove: ${line === null ? AMBIGUOUS_COMMENT : INVALID_ENCODING}${isTyped ? '' : `. The script stopped at line ${lineNumber}`}`);
-      exitCode = USAGE_ERROR;
-      continueWith(null);
-      if (!isTyped) break;
-      if (isOpen) lines.prompt();
-      continue;
-    }
-    continueWith(readLine(line).isContinued ? line.slice(0, -1) : null);
-    if (continued !== null) {
-      if (isOpen) lines.prompt();
-      continue;
-    }
-    const words = wordsOf(line);
-    const [subcommand] = words ?? [];
-    isLeft = subcommand === 'exit' || subcommand === 'quit';
-    if (isLeft) break;
-    if (words === null) {
-      note('grove: unterminated quote; close it or escape it with \\');
-      exitCode = USAGE_ERROR;
-    } else if (subcommand === 'shell') note('grove: already in the shell');
-    else if (subcommand !== undefined) {
-      history?.add(line);
-      // Leave raw mode while the command runs, so that Ctrl-C arrives as SIGINT.
-      if (isOpen) lines.pause();
-      if (isTyped) stdin.setRawMode(false);
-      const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-      isRunning = true;
-      const lineTerminal = atPrompt(terminal, interrupted, isTyped ? lines : null);
-      exitCode = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, lineTerminal, state);
-      isRunning = false;
-      interrupt = () => undefined;
-      if (!isTyped && !(await flush())) {
-        exitCode = 130;
-        break;
+  try {
+    for await (const typed of untilError(lines)) {
+      if (isScript && (exitCode === INTERRUPTED || (sessions.hasLostZnodes && !keepsGoing))) break;
+      lineNumber += 1;
+      // Strip the byte order mark of each script, if several are concatenated.
+      const line = withoutComment(commands, continued === null ? typed.replace(/^\ufeff/, '') : continued + typed);
+      const parsed = readLine(line ?? '');
+      const [subcommand] = parsed.words;
+      continueWith(line !== null && parsed.isContinued ? line.slice(0, -1) : null);
+      isLeft = !parsed.isContinued && parsed.words.length === 1 && (subcommand === 'exit' || subcommand === 'quit');
+      if (isLeft) break;
+      if (line === null || (subcommand !== undefined && !parsed.isContinued)) {
+        const code = line === null ? refuse(AMBIGUOUS_COMMENT) : await runLine(line, parsed);
+        if (!isScript || exitCode === 0) exitCode = code;
+        // After a failed cd, relative paths would refer to other znodes.
+        if (isScript && code !== 0 && (!keepsGoing || line === null || subcommand === 'cd')) {
+          note(`grove: the script stopped at line ${lineNumber}`);
+          break;
+        }
+        continueWith(null);
       }
-      if (subcommand === 'cd' && exitCode !== 0 && !isTyped) {
-        note('grove: the remaining commands were not run, because their relative paths would refer to other znodes');
-        break;
-      }
-      continueWith(null);
-      if (isTyped && isOpen) stdin.setRawMode(true);
-      if (isOpen) lines.resume();
+      if (isOpen) lines.prompt();
     }
-    if (isOpen) lines.prompt();
+  } finally {
+    lines.close();
+    await sessions.close();
   }
-  lines.close();
-  await sessions.close();
   // After Ctrl-D, the cursor is still on the prompt line, so print a newline before exiting.
   if (isTyped && !isLeft) stdout.write('\n');
-  if (continued === null) return exitCode;
-  note('grove: the input ends after a backslash, so the last command was not run; write \\\\ for a literal backslash');
-  return USAGE_ERROR;
+  if (isScript && exitCode === 0 && sessions.hasLostZnodes) throw new CliError('SESSIONEXPIRED: the script lost its ephemeral znodes');
+  if (continued === null || (isScript && exitCode !== 0)) return exitCode;
+  return refuse('the input ends after a backslash, so the last command was not run; put a literal backslash in single quotes');
 }
 
 /** Yields the lines that are typed. A terminal that hangs up ends the input. */

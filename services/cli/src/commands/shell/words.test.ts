@@ -1,4 +1,6 @@
-import { quoted, readLine, wordsOf } from './words';
+import { quoted, readLine } from './words';
+
+const wordsOf = (line: string): readonly string[] => readLine(line).words;
 
 test.each([
   ['  create /app   hello ', ['create', '/app', 'hello']],
@@ -14,17 +16,23 @@ test.each([
   ['lock /l -- [ "a" ]', ['lock', '/l', '--', '[', 'a', ']']],
   [String.raw`"C:\temp\new" "\$\\"`, [String.raw`C:\temp\new`, '$\\']],
   ['a\u00a0b\u3000c\u2003d\te', ['a\u00a0b\u3000c\u2003d', 'e']],
+  [String.raw`CORP\bob C:\temp\new ^\(a\.b\)\$ \#c`, String.raw`CORP\bob C:\temp\new ^\(a\.b\)\$ #c`.split(' ')],
   ['', []],
 ])('splits %s', (line, words) => {
   expect(wordsOf(line)).toEqual(words);
 });
 
-test('rejects an unterminated quote', () => {
-  expect(wordsOf(`set /a 'b`)).toBeNull();
+test('reports an unterminated quote, and two backslashes outside quotes', () => {
+  expect(readLine(`set /a 'b`).quote).toBe("'");
+  const lines = [String.raw`\\host`, String.raw`'\\host'`, String.raw`"\\host"`, String.raw`{"a":"\\"}`];
+  expect(lines.map((line) => readLine(line).hasDoubleBackslash)).toEqual([true, false, false, false]);
 });
 
 test('a quoted completion parses back as one word', () => {
-  for (const word of ['/a b', `/it's`, String.raw`/back\slash`, '/ä']) expect(wordsOf(quoted(word))).toEqual([word]);
+  for (const word of ['/a b', `/it's`, String.raw`/back\slash`, '/ä', '/(a)$', '#a']) {
+    for (const dialect of ['grove', 'posix'] as const) expect(readLine(quoted(word, null, dialect), dialect).words).toEqual([word]);
+    expect(readLine(quoted(word)).hasDoubleBackslash).toBe(false);
+  }
   expect(wordsOf(`'${quoted("/it's", "'")}'`)).toEqual(["/it's"]);
   expect(wordsOf(`"${quoted('/a"b$', '"')}"`)).toEqual(['/a"b$']);
 });

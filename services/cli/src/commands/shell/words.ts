@@ -1,5 +1,8 @@
 export type Quote = '"' | "'";
 
+/** Outside quotes, a backslash escapes every character in a POSIX shell. In `grove shell`, it is usually data, as in zkCli. */
+export type Dialect = 'grove' | 'posix';
+
 /** A parsed, possibly incomplete, command line. */
 export interface TypedLine {
   readonly words: readonly string[];
@@ -9,6 +12,8 @@ export interface TypedLine {
   readonly isInWord: boolean;
   /** True if the line ends with a backslash that joins it to the next line. */
   readonly isContinued: boolean;
+  /** True if the line has `\\` outside quotes, which is one backslash in a POSIX shell and two in zkCli. */
+  readonly hasDoubleBackslash: boolean;
   /** The offset of each unquoted `#` that starts a word. */
   readonly hashOffsets: readonly number[];
 }
@@ -18,14 +23,16 @@ const BLANKS = ' \t\r\n';
 /** `[` followed by a space is the shell's test command, as in `lock /l -- [ -f x ]`. */
 const JSON_START = /^(\{|\[\S)/;
 const ESCAPED_IN_DOUBLE_QUOTES = '$`"\\';
+const ESCAPED_OUTSIDE_QUOTES = `${BLANKS}'"#\\`;
 
 /** Splits a line like a Unix shell, without variable expansion or globbing. Quotes inside braces or brackets, as in JSON, are kept. */
-export function readLine(line: string): TypedLine {
+export function readLine(line: string, dialect: Dialect = 'grove'): TypedLine {
   const words: string[] = [];
   const hashOffsets: number[] = [];
   let word: string | null = null;
   let quote: Quote | null = null;
   let isContinued = false;
+  let hasDoubleBackslash = false;
   let wordStart = 0;
   // JSON with spaces is looked for only until that fails once, so that the time stays linear.
   let seeksJson = true;
@@ -44,8 +51,11 @@ export function readLine(line: string): TypedLine {
     }
     if (character === '#' && word === null) hashOffsets.push(at);
     const isBackslash = character === '\\' && quote !== "'";
+    const isEscaped = (each: string): boolean =>
+      quote === null ? dialect === 'posix' || ESCAPED_OUTSIDE_QUOTES.includes(each) : ESCAPED_IN_DOUBLE_QUOTES.includes(each);
     if (isBackslash && next === undefined) isContinued = true;
-    else if (isBackslash && next !== undefined && (quote === null || ESCAPED_IN_DOUBLE_QUOTES.includes(next))) {
+    else if (isBackslash && next !== undefined && isEscaped(next)) {
+      hasDoubleBackslash ||= quote === null && next === '\\';
       at += 1;
       word = (word ?? '') + next;
     } else if (quote === null && (character === '"' || character === "'")) {
@@ -58,7 +68,7 @@ export function readLine(line: string): TypedLine {
     } else word = (word ?? '') + character;
   }
   if (word !== null) words.push(wordValue(line.slice(wordStart), word));
-  return { words, quote, isInWord: word !== null, isContinued, hashOffsets };
+  return { words, quote, isInWord: word !== null, isContinued, hasDoubleBackslash, hashOffsets };
 }
 
 /** Returns the JSON object or array that begins at `start`, or null if there is none or if it does not end the word. */
@@ -94,12 +104,6 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Returns the words of a complete line, or null if a quote is unterminated. */
-export function wordsOf(line: string): readonly string[] | null {
-  const { words, quote } = readLine(line);
-  return quote === null ? words : null;
-}
-
 /** Characters that may be special to a Unix shell. */
 const SPECIAL = /[^\p{L}\p{M}\p{N}_\-./:=@%+,]/gu;
 
@@ -107,7 +111,8 @@ const SPECIAL = /[^\p{L}\p{M}\p{N}_\-./:=@%+,]/gu;
  * Escapes a word so that `readLine` parses it back unchanged. `quote` is the quote character that is open at this point in the line, or
  * null if none is open.
  */
-export function quoted(word: string, quote: Quote | null = null): string {
+export function quoted(word: string, quote: Quote | null = null, dialect: Dialect = 'grove'): string {
+  if (quote === null && dialect === 'grove') return word.replaceAll(/[ \t'"#\\]/g, (each) => (each === '\\' ? `'\\'` : `\\${each}`));
   if (quote === "'") return word.replaceAll("'", String.raw`'\''`);
   return word.replaceAll(quote === null ? SPECIAL : /["\\$`]/g, String.raw`\$&`);
 }

@@ -13,7 +13,7 @@ import { withCluster } from '../../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
 import { json } from '../../output/format';
-import { lowCountersNote, pathList } from '../../output/path-lists';
+import { pathList } from '../../output/path-lists';
 import { Progress } from '../../output/progress';
 
 /** Implements `grove cp` and `mv`. */
@@ -27,6 +27,8 @@ export interface CopyOptions {
   readonly acl?: string;
   readonly ignoreDenials?: boolean;
   readonly skipHidden?: boolean;
+  readonly ignoreQuotas?: boolean;
+  readonly ignoreCounters?: boolean;
 }
 
 interface CopyRequest extends CopyOptions {
@@ -71,14 +73,7 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
   const acl = request.acl === undefined ? null : parseAcl(request.acl);
   const state: { transfer: Transfer | null } = { transfer: null };
   try {
-    const outcome = await withCluster(context, async (cluster, client) => {
-      const quotas = await client.listQuotas(source).catch(() => []);
-      const result = await transferSubtree(context, cluster, client, request, acl, state);
-      for (const { path } of quotas.filter((each) => relativePath(source, each.path) !== null)) {
-        terminal.note(`grove: the quota of ${path} does not apply to the destination; set one with \`grove quota set\``);
-      }
-      return result;
-    });
+    const outcome = await withCluster(context, (cluster, client) => transferSubtree(context, cluster, client, request, acl, state));
     if (outcome.skippedEphemerals > 0) terminal.note(`grove: ephemeral znodes are not copied; skipped ${outcome.skippedEphemerals}`);
     if (context.output === 'json') terminal.out(json({ source, destination, ...outcome }));
   } catch (error) {
@@ -136,6 +131,12 @@ async function transferSubtree(
   // The cluster refuses to delete the ancestors of a hidden path, so a move cannot skip it.
   if (request.recursive === true) await requireVisibleSubtree(context, client, source, isMove ? null : request.skipHidden);
   await checkDenials(client, request);
+  const quotas = isMove && request.ignoreQuotas !== true ? await client.listQuotas(source).catch(() => []) : [];
+  const quota = quotas.find(({ path }) => relativePath(source, path) !== null);
+  if (quota !== undefined)
+    throw new CliError(
+      `the quota of ${quota.path} would not move with it; pass --ignore-quotas, and then run \`grove quota set\` on the new path`,
+    );
   // The source is listed before the first write, so that a znode that cannot be copied leaves no partial copy.
   const options = { source, destination, isMove, withAcls: acl === null };
   const found = new Progress(terminal, 'found');
@@ -171,7 +172,6 @@ async function transferSubtree(
   const { isAtomic, lowCounters, kept, stale } = await transfer.run(steps());
   state.transfer = null;
 
-  if (lowCounters.length > 0) terminal.note(lowCountersNote(lowCounters));
   const others = isMove && to !== null ? await destinationOnly(cluster, destination, transfer.originals) : [];
   if (others.length > 0) {
     note(
@@ -183,6 +183,11 @@ async function transferSubtree(
   if (kept.length > 0) {
     problems.push(
       `znodes that changed during the move, or whose copies did, were kept in the source; list them with \`grove tree ${source}\`. ${RESUME}`,
+    );
+  }
+  if (lowCounters.length > 0 && request.ignoreCounters !== true) {
+    problems.push(
+      `the znodes were written, but new sequential children of ${pathList(lowCounters)} may reuse earlier numbers; raising their counters requires the admin permission, and --ignore-counters accepts this result`,
     );
   }
   if (problems.length > 0) throw new CliError(problems.join('. Also, '));

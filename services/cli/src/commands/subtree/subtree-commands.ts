@@ -71,10 +71,14 @@ export function addSubtreeCommands(program: Command, toAction: ToAction): void {
       .option('-f, --force', 'overwrite an existing destination')
       .option('-p, --parents', 'create missing parents of the destination')
       .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source')
+      .option('--ignore-counters', 'succeed even if a sequence counter cannot be copied')
       .option(...ignoreDenialsOption);
   addRecursiveOption(transfer('cp', 'copy a znode or a subtree'), 'also copy all descendants')
     .option(...skipHiddenOption)
     .addHelpText('after', copyHelp)
     .action(toAction(copy));
-  transfer('mv', 'move or rename a znode and its descendants').addHelpText('after', moveHelp).action(toAction(move));
+  transfer('mv', 'move or rename a znode and its descendants')
+    .option('--ignore-quotas', 'move a subtree that has a quota, which stays behind')
+    .addHelpText('after', moveHelp)
+    .action(toAction(move));
 }

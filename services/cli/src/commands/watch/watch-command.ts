@@ -28,7 +28,8 @@ Failures and signals:
   - A run ends after COMMAND and all processes that it started have exited. To leave a daemon running, start it
     with setsid. To limit the duration of a run, use timeout(1).
   - Signals are forwarded to a running COMMAND. After SIGINT, SIGTERM, SIGHUP or SIGQUIT, grove waits for it to
-    exit, and exits too. If grove is killed, COMMAND gets SIGTERM, and SIGKILL within 2.5 seconds.
+    exit, and exits too. If grove is killed, COMMAND gets SIGTERM, and SIGKILL within 2.5 seconds. If grove has
+    no terminal, it ignores SIGHUP.
 
 Exit codes with COMMAND: 0 after a signal; 126 or 127 if the first run exits with that code, which means that
 COMMAND is not executable or not found; 1 if PATH cannot be read at the start; 141 if a run fails after the reader
@@ -48,7 +49,8 @@ export function addWatchCommand(program: Command, toAction: ToAction): void {
     // COMMAND is not declared as an argument, because `grove shell` would then reject a comment after `watch PATH`.
     .allowExcessArguments()
     .hook('preAction', () => {
-      if (watch.args.length > 1) requireSeparator(watch, watch.args.slice(1), 'grove watch PATH -- COMMAND');
+      if (watch.args.length > 1 || rawArgumentsOf(watch).at(-1) === '--')
+        requireSeparator(watch, watch.args.slice(1), 'grove watch PATH -- COMMAND');
     });
   addRecursiveOption(watch, 'also watch all descendants')
     .option('-n, --count <number>', 'exit after this many events, or runs of COMMAND', parsePositiveInteger)
@@ -59,8 +61,6 @@ export function addWatchCommand(program: Command, toAction: ToAction): void {
     .action(
       toAction(async (context: Context, path: string, options: WatchCommandOptions) => {
         const command = watch.args.slice(1);
-        if (rawArgumentsOf(watch).at(-1) === '--' && command.length === 0)
-          context.terminal.hint('grove: warning: no command follows --, so events are printed instead');
         if (command.length === 0) return (await import('./watch.js')).watch(context, path, options);
         return (await import('./watch-and-run.js')).watchAndRun(context, path, command, options);
       }),

@@ -97,15 +97,13 @@ export async function multi(context: Context, file: string): Promise<void> {
   const parts = parseMulti(parseJsonFile(bytes, file === '-' ? 'standard input' : file));
   for (const part of parts) if (part.type === 'create') checkIdentities((part.acl ?? []).map(formatAcl).join());
   const hasEphemeral = parts.some((part) => part.type === 'create' && part.kind === 'ephemeral');
-  const inSession = (hasEphemeral ? context.withShellClient : undefined) ?? withClient;
+  const inSession = hasEphemeral ? context.withShellClient : withClient;
+  if (inSession === undefined)
+    throw usageError('ephemeral znodes would be deleted as soon as this command exits; use `grove shell` or `grove create -e`');
   try {
     const { results, zxid } = await inSession(context, (client) => client.multi(parts));
     if (context.output === 'json') context.terminal.out(json({ zxid, results: results.map(jsonResult) }));
     else for (const result of results) context.terminal.out(`${line(result)}\n`);
-    if (hasEphemeral && context.withShellClient === undefined)
-      context.terminal.hint(
-        'warning: the ephemeral znodes were deleted when this command closed its session; to keep them, use `grove shell` or `grove create -e`',
-      );
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
     const failing = error.results.findIndex((part) => errorName(part.code) === error.name);

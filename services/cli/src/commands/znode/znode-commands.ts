@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { Context } from '../../client/context';
 import { durationIn } from '../../input/duration';
 import { aclHelp } from '../acl/acl-commands';
+import { rawArgumentsOf } from '../child-command';
 import { addRecursiveOption, parseInteger, parsePositiveInteger, lazily } from '../declaration';
 import { atOption } from '../history/history-commands';
 import { addSubtreeCommands } from '../subtree/subtree-commands';
@@ -56,6 +58,8 @@ Only "op" and "path" are required. The operations and their optional fields are:
   checkNotExists    checks that the znode does not exist
   get, ls, exists   read the znode, including the effects of earlier operations
 
+Ephemeral znodes can be created only in grove shell, because they would end with this command's session.
+
 Add "encoding": "base64" for binary data. Any other field is rejected, except for annotations ("comment",
 "description", "id", "x-...") and values that have no effect ("version": -1, false, null).`;
 
@@ -90,14 +94,22 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
   );
 }
 
-export function addZnodeWriteCommands(program: Command, toAction: ToAction): void {
-  const add = (name: string, description: string): Command => program.command(name).description(description);
+/** consul and curl read the data `@FILE` from the file. */
+function refuseFileReference(command: Command): void {
+  const file = /^@(.+)/.exec(command.args[1] ?? '')?.[1];
+  if (file !== undefined && existsSync(file) && !rawArgumentsOf(command).includes('--'))
+    command.error(`error: @${file} names a file; use --file ${file} to store its content, or put -- before the data to store this text`);
+}
+
+export function addZnodeWriteCommands(program: Command, toAction: ToAction, isInShell: boolean): void {
+  const add = (name: string, description: string): Command =>
+    program.command(name).description(description).hook('preAction', refuseFileReference);
   add('put <path> [data]', `create a znode or replace its data; "-" reads the data from stdin`)
     .option('-f, --file <file>', 'read the data from a file')
     .option('-a, --acl <list>', 'ACL of the znodes that are created (default: world:anyone:cdrwa); fail if the znode has another ACL')
     .addHelpText('after', putHelp)
     .action(toAction(put));
-  add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
+  const createCommand = add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
     .option(
       '-e, --ephemeral',
       'create an ephemeral znode, and keep its session open until Ctrl-C or, in grove shell, until the shell exits',
@@ -108,16 +120,22 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
       'create a container znode, which the cluster deletes automatically some time after its last child is deleted',
     )
     .option(
-      '-t, --ttl <duration>',
-      'create a TTL znode, which is deleted if it has no children and is not modified for this long, such as 30s or 1h30m; a bare number is milliseconds',
-      durationIn({ unit: 'ms', maxMs: TTL_MS_MAX }),
+      isInShell ? '--ttl <duration>' : '-t, --ttl <duration>',
+      'create a TTL znode, which is deleted if it has no children and is not modified for this long, such as 30s or 1h30m',
+      durationIn({ unit: 'ms', maxMs: TTL_MS_MAX, requiresUnit: true }),
     )
     .option('-a, --acl <list>', 'ACL of the new znode (default: world:anyone:cdrwa)')
     .option('-p, --parents', 'create missing parents')
     .option('-f, --file <file>', 'read the data from a file')
     .addHelpText('after', aclHelp)
     .action(toAction(create));
-  add('set <path> [data]', `replace a znode's data (default: empty); "-" reads the data from stdin`)
+  if (isInShell)
+    createCommand.option(
+      '-t <duration>',
+      'like --ttl, but a bare number is milliseconds, as in zkCli',
+      durationIn({ unit: 'ms', maxMs: TTL_MS_MAX }),
+    );
+  add('set <path> [data]', `replace a znode's data; "-" reads the data from stdin`)
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .option('-f, --file <file>', 'read the data from a file')
     .action(toAction(set));

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
@@ -12,16 +11,13 @@ import { json, jsonData, statTable } from '../../output/format';
 
 /** Implements the subcommands that operate on a single znode. */
 
-/** Reads the data from a file, from stdin (`-`) or from the argument. Defaults to empty data. */
+const DATA_ONCE = `specify the data once: as an argument ('' for empty data), as "-" to read standard input, or with --file`;
+
+/** Reads the data from a file, from stdin (`-`) or from the argument. */
 async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
-  if (file !== undefined && (argument ?? '') !== '')
-    context.terminal.hint('warning: the data argument is ignored, because --file was given; remove one of them');
-  if (file !== undefined) return readFile(file);
-  // consul and curl read @FILE from the file.
-  if (argument?.startsWith('@') === true && existsSync(argument.slice(1)))
-    context.terminal.hint(`warning: the data is the text "${argument}"; to store the content of the file, use --file ${argument.slice(1)}`);
-  if (argument === '-') return context.terminal.readStdin();
-  return Buffer.from(argument ?? '', 'utf8');
+  if (argument === undefined && file !== undefined) return readFile(file);
+  if (argument === undefined || file !== undefined) throw usageError(DATA_ONCE);
+  return argument === '-' ? context.terminal.readStdin() : Buffer.from(argument, 'utf8');
 }
 
 function versionOption(version: number | undefined): VersionOption {
@@ -50,13 +46,6 @@ export async function set(
   options: { readonly version?: number; readonly file?: string },
 ): Promise<void> {
   checkPath(path);
-  if (argument === undefined && options.file === undefined && context.terminal.hasInput === true) {
-    if (context.withShellClient === undefined)
-      throw usageError(
-        `no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`,
-      );
-    context.terminal.note(`warning: no data was given, so ${path} is emptied; pass '' to confirm that`);
-  }
   const data = await dataFrom(context, argument, options.file);
   const { stat, zxid } = await withClient(context, (client) => client.setData(path, data, versionOption(options.version)));
   if (context.output === 'json') context.terminal.out(json({ path, zxid, stat }));
@@ -69,23 +58,19 @@ export async function put(
   options: { readonly file?: string; readonly acl?: string },
 ): Promise<void> {
   checkPath(path);
-  if ((argument === undefined) === (options.file === undefined)) {
-    throw usageError(`specify the data once: as an argument ('' for empty data), as "-" to read standard input, or with --file`);
-  }
   const creation = { parents: true, ...(options.acl !== undefined && { acl: parseAcl(options.acl) }) };
   const data = await dataFrom(context, argument, options.file);
   const { created, zxid, stat } = await withClient(context, (client) => client.put(path, data, creation));
   if (context.output === 'json') context.terminal.out(json({ path, created, zxid, stat }));
 }
 
-/** A shorter TTL was probably meant as seconds. */
-const SHORT_TTL_MS = 1_000;
-
 export interface CreateCommandOptions {
   readonly ephemeral?: boolean;
   readonly sequential?: boolean;
   readonly container?: boolean;
   readonly ttl?: number;
+  /** zkCli's -t, which is a separate option in `grove shell`. */
+  readonly t?: number;
   readonly acl?: string;
   readonly parents?: boolean;
   readonly file?: string;
@@ -93,9 +78,10 @@ export interface CreateCommandOptions {
 
 export async function create(context: Context, path: string, argument: string | undefined, options: CreateCommandOptions): Promise<void> {
   if (!path.startsWith('/') || options.sequential !== true) checkPath(path);
-  const data = await dataFrom(context, argument, options.file);
+  const data = (argument ?? options.file) === undefined ? new Uint8Array(0) : await dataFrom(context, argument, options.file);
+  const ttlMs = options.ttl ?? options.t;
   const isEphemeral = options.ephemeral === true;
-  if ([isEphemeral, options.container === true, options.ttl !== undefined].filter(Boolean).length > 1) {
+  if ([isEphemeral, options.container === true, ttlMs !== undefined].filter(Boolean).length > 1) {
     throw usageError('only one of --ephemeral, --container and --ttl is allowed');
   }
   const kind: CreateOptions = {
@@ -103,15 +89,13 @@ export async function create(context: Context, path: string, argument: string | 
     sequential: options.sequential === true,
     container: options.container === true,
     parents: options.parents === true,
-    ...(options.ttl !== undefined && { ttlMs: options.ttl }),
+    ...(ttlMs !== undefined && { ttlMs }),
     ...(options.acl !== undefined && { acl: parseAcl(options.acl) }),
   };
   const { terminal, withShellClient } = context;
   const work = async (client: GroveClient): Promise<void> => {
     const created = await client.create(path, data, kind);
     terminal.out(context.output === 'json' ? json(created) : `${created.path}\n`);
-    if (options.ttl !== undefined && options.ttl < SHORT_TTL_MS)
-      terminal.hint(`warning: the TTL is only ${options.ttl} ms; a bare number is milliseconds, so write ${options.ttl}s for seconds`);
     if (!isEphemeral || withShellClient !== undefined) return;
     terminal.note('The ephemeral znode exists as long as this session. Press Ctrl-C to close the session and delete it.');
     await heldUntilInterrupted(client, context);
