@@ -194,7 +194,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       'backup export',
       'migrate check',
       'migrate serve',
-      ...['init', 'host', 'client', 'renew', 'revoke', 'list'].map((name) => `tls ${name}`),
+      ...['init', 'host', 'client', 'renew', 'revoke', 'list', 'keep-secrets'].map((name) => `tls ${name}`),
     ];
     expect([...[...commands, ...testedElsewhere].map(([name]) => name), ...local].sort()).toEqual(commandsOf(describeProgram()).sort());
   });

@@ -203,7 +203,7 @@ describe('with a shared replica', () => {
     const input = [...lines, 'deleteall /a', 'exists /a'].join('\n');
     const { stdout, stderr } = spawnSync(process.execPath, [GROVE, '--chroot', '/zkcli', 'shell'], { env, input, encoding: 'utf8' });
     rmSync(home, { recursive: true });
-    expect([stdout, stderr]).toEqual(['world:anyone:r\n2\nfalse\n', '']);
+    expect([stdout, stderr]).toEqual(['world:anyone:r\n2\nfalse\n', 'grove: the script stopped at line 7\n']);
   }, 60_000);
 
   test('a path that ends with . or .. is never deleted or moved', () => {

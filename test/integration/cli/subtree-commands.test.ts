@@ -179,8 +179,9 @@ test('a quota or a sequence counter is left behind only on request', async () =>
   expect(await grove('mv /limited /unlimited --ignore-quotas')).toEqual({ code: 0, out: '', err: '' });
 
   await client.advanceSequence('/unlimited', 1_000_000);
-  expect(await grove('cp /unlimited /low --acl world:anyone:r')).toMatchObject(failure(1, 'may reuse earlier numbers'));
-  expect(await grove('cp /unlimited /low-2 --acl world:anyone:r --ignore-counters')).toEqual({ code: 0, out: '', err: '' });
+  await grove('create /low --acl world:anyone:cdrw');
+  expect(await grove('cp -f /unlimited /low --acl world:anyone:cdrw')).toMatchObject(failure(1, 'may reuse earlier numbers'));
+  expect(await grove('cp -f /unlimited /low --acl world:anyone:cdrw --ignore-counters')).toEqual({ code: 0, out: '', err: '' });
 });
 
 test('a restore from a backup can be continued by a caller that may not read what it has restored', async () => {

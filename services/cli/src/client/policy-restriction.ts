@@ -66,12 +66,6 @@ export async function checkDenials(client: GroveClient, { source, destination, i
 
 /** Prints a hint if a rule restricts the caller's reads in a subtree. A replica that cannot tell causes no hint. */
 export async function warnIfPartial({ terminal }: Context, client: GroveClient, path: string): Promise<void> {
-  if (terminal.showsHints && (await isDeniedUnder(client, path)) === true) terminal.hint(incompleteExportWarning(path, 'result'));
-}
-
-export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' | 'result' = 'export'): string {
-  return (
-    `warning: the ${action} may be incomplete. The access policy can hide znodes under ${path} from you, and hidden znodes are omitted ` +
-    `without an error. For a complete ${action}, authenticate as a superuser with --auth`
-  );
+  if (terminal.showsHints && (await isDeniedUnder(client, path)) === true)
+    terminal.hint(`warning: the result may be incomplete, because the access policy can hide znodes under ${path} from you`);
 }

@@ -15,7 +15,7 @@ const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
   ['relative', ['acl get', 'acl set', 'quota set', 'quota remove', 'quota list']],
   ['relative', ['shell', 'cd', 'pwd', 'complete', 'delete', 'deleteall', 'getAcl', 'setAcl', 'getAllChildrenNumber', 'getEphemerals']],
   ['ignored', ['start', 'init', 'completion', 'version', 'whoami', 'status', 'check', 'leader', 'leader transfer', 'session close']],
-  ['ignored', under('tls', ['init', 'host', 'client', 'renew', 'revoke', 'list'])],
+  ['ignored', under('tls', ['init', 'host', 'client', 'renew', 'revoke', 'list', 'keep-secrets'])],
   ['ignored', under('member', ['list', 'add', 'remove', 'move', 'promote', 'demote', 'raise'])],
   ['ignored', ['history status', 'backup list', 'backup verify', 'backup drill', 'migrate check', 'migrate serve']],
   [{ refusal: 'the console shows and changes the whole tree' }, ['console']],
