@@ -143,7 +143,7 @@ describe('permissions', () => {
 
   test('commands that read a subtree warn only if a rule restricts the user in it', async () => {
     const at = String((await admin.create('/unrestricted', '')).zxid);
-    for (const command of [['diff', '--from', at], ['log', '-r'], ['tree'], ['tree', '--at', at], ['ls', '-R']]) {
+    for (const command of [['tree'], ['tree', '--at', at], ['ls', '-R']]) {
       const warns = async (path: string, ...auth: readonly string[]): Promise<boolean> => {
         const { code, err } = await grove(cluster.endpoints(), '--hints', ...auth, ...command, path);
         expect(code).toBe(0);
@@ -152,6 +152,15 @@ describe('permissions', () => {
       const ann = ['--auth', 'password:ann:password'];
       const warnings = await Promise.all([warns('/policy', ...ann), warns('/unrestricted', ...ann), warns('/policy', ...superuser.args)]);
       expect({ command, warnings }).toEqual({ command, warnings: [true, false, false] });
+    }
+    for (const command of [
+      ['diff', '--from', at],
+      ['log', '-r'],
+    ]) {
+      const asAnn = (...args: readonly string[]): Promise<CommandResult> =>
+        grove(cluster.endpoints(), '--auth', 'password:ann:password', ...command, ...args);
+      const results = await Promise.all([asAnn('/policy'), asAnn('/policy', '--skip-hidden'), asAnn('/unrestricted')]);
+      expect(results.map(({ code }) => code)).toEqual([1, 0, 0]);
     }
     const restored = await grove(cluster.endpoints(), '--auth', 'password:ann:password', 'restore', '/unrestricted', '--at', at, '--json');
     expect(restored).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
