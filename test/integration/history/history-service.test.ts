@@ -197,6 +197,7 @@ describe('permissions', () => {
       '--at',
       String(withoutHidden.zxid),
       '--exact',
+      '--skip-hidden',
       '--yes',
       '--json',
     );

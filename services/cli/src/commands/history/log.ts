@@ -55,7 +55,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
       ...(limit > 0 && { limit }),
     });
     let count = 0;
-    const isTruncated = await forEachChange(list, (change) => {
+    const beginsLater = await forEachChange(list, (change) => {
       if (isJson) terminal.out(`${count === 0 ? head : ','}\n${JSON.stringify(changeJson(change, withData))}`);
       else {
         terminal.out(colored('yellow', `${time(change.timeMs)}  zxid ${change.zxid}`), `  ${headline(change)}\n`);
@@ -65,6 +65,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
       return terminal.drained();
     });
     const { range, hasMore } = list;
+    const isTruncated = beginsLater && range !== null && !(await wasUnused(client, range.first.zxid));
     if (isJson) terminal.out(`${count === 0 ? head : '\n'}],${JSON.stringify({ range, hasMore, truncated: isTruncated }).slice(1)}\n`);
     const period = [
       writer !== undefined && ` by ${escapeControlsInLine(writer)}`,
@@ -72,7 +73,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
       until !== undefined && ` up to ${momentText(until)}`,
     ];
     const found = `${hasMore ? 'the newest ' : ''}${hasMore && count === 1 ? 'change' : plural(count, 'change')}${period.filter((part) => part !== false).join('')}`;
-    if (isTruncated && range !== null)
+    if (isTruncated)
       throw new CliError(`the history begins at ${pointText(range.first)}, so older changes are missing; pass a later --since, or omit it`);
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
     else terminal.note(range === null || since !== undefined ? found : `${found}; the history begins at ${pointText(range.first)}`);
@@ -90,6 +91,17 @@ async function isUnreadable(client: GroveClient, path: string): Promise<boolean>
     return false;
   } catch (error) {
     if (error instanceof GroveError) return error.code === ErrorCode.NOAUTH;
+    throw error;
+  }
+}
+
+/** Returns true if the tree had never been written at a zxid, as at the beginning of a new cluster's history. */
+async function wasUnused({ history }: GroveClient, zxid: number): Promise<boolean> {
+  try {
+    const { stat } = await history.getData('/', zxid);
+    return stat.mzxid === 0 && stat.pzxid === 0;
+  } catch (error) {
+    if (error instanceof GroveError) return false;
     throw error;
   }
 }
