@@ -142,6 +142,16 @@ test.each([
   expect(lineages(cluster)).toEqual([]);
 });
 
+test.each([false, true])('no cluster is bootstrapped while one member has --join, if --form is %s for the others', (form) => {
+  const cluster = new TestCluster(3, { form });
+  cluster.replica(3).overrides = { joinsOnly: true };
+  cluster.start();
+  cluster.clock.run(1_000);
+  expect(cluster.replica(1).engine?.initialize()).toMatch(/^replica 3 has --join/);
+  cluster.clock.run(5_000);
+  expect(lineages(cluster)).toEqual([]);
+});
+
 test('a closed cluster is never open, whenever all replicas crash during its initialization', () => {
   for (let crashAtMs = 0; crashAtMs < 400; crashAtMs += crashAtMs < 16 ? 1 : 24) {
     const cluster = new TestCluster(3, SECURE);

@@ -36,6 +36,8 @@ export class Bootstrap {
   private readonly probeTargets = new Map<ReplicaId, string>();
   /** The challenge number received from each leader. This replica echoes it so that the leader can verify this replica's address. */
   private readonly challenges = new Map<ReplicaId, number>();
+  /** The peers that have --join. */
+  private readonly joiners = new Set<ReplicaId>();
   private readonly levels = new Map<ReplicaId, number>();
   /** Version of the newest membership received. */
   private version = 0;
@@ -87,8 +89,9 @@ export class Bootstrap {
       return 'this replica has been a member of a cluster, or has found one; to start a new cluster, restart all replicas with empty data directories';
     if (members === undefined && isPod)
       return 'a StatefulSet initializes itself, and only once; see docs/operations/kubernetes.md#initialization';
-    if (members === undefined && joinsOnly)
-      return 'this replica has --join (GROVE_JOIN), so it only joins an existing cluster; for a new cluster, restart it without that setting';
+    const joiner = members === undefined && joinsOnly ? this.options.replica : this.joiner;
+    if (joiner !== undefined)
+      return `replica ${joiner} has --join (GROVE_JOIN), so it only joins an existing cluster; for a new cluster, restart it without that setting`;
     if (startsClosed && superuserDigest === '' && superuserX509 === '')
       return 'a cluster with TLS starts closed, so it needs a superuser; restart the replicas with --superuser-x509 or --superuser-digest';
     this.isPermitted = true;
@@ -97,6 +100,10 @@ export class Bootstrap {
     this.connect();
     this.bootstrapIfAllSeen();
     return null;
+  }
+
+  private get joiner(): ReplicaId | undefined {
+    return this.initialMembers.find(({ id }) => this.joiners.has(id))?.id;
   }
 
   /** True if this replica may be about to become an initial member of a new cluster. */
@@ -128,12 +135,14 @@ export class Bootstrap {
     if (self === undefined || this.finished) return;
     const { id: replica, incarnation, peerAddress, clientAddress } = self;
     const { featureLevel } = this.options;
+    // Pods do not bootstrap by themselves, but their first pod includes them.
+    const joinsOnly = this.options.joinsOnly && this.options.isPod !== true;
     for (const id of this.probeTargets.keys()) {
       const challenge = this.challenges.get(id) ?? 0;
       this.transport.send(
         id,
         'control',
-        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof: challenge, featureLevel }),
+        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof: challenge, featureLevel, joinsOnly }),
       );
     }
     const nowMs = this.clock.nowMs();
@@ -170,7 +179,9 @@ export class Bootstrap {
   private advice(): string {
     if (this.options.isPod === true) return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod';
     if (this.isNewCluster)
-      return this.isPermitted ? 'a new cluster needs every replica in --members to run with that same list' : NEEDS_INIT;
+      return this.isPermitted
+        ? 'a new cluster needs every replica in --members to run with that same list, and without --join'
+        : NEEDS_INIT;
     const joining = 'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add`';
     return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
@@ -179,6 +190,8 @@ export class Bootstrap {
     if (probe.replica !== from) return;
     this.warnIfDisagreeing(probe);
     this.levels.set(from, probe.featureLevel);
+    if (probe.joinsOnly === true) this.joiners.add(from);
+    else this.joiners.delete(from);
     this.recordMember({
       id: from,
       incarnation: probe.incarnation,
@@ -259,7 +272,7 @@ export class Bootstrap {
     if (this.finished || !this.isNewCluster || this.unseenMembers().length > 0) return;
     const members = this.initialMembers.flatMap(({ id }) => this.seenMembers.get(id) ?? []).sort((a, b) => a.id - b.id);
     const unreachable = members.filter((member) => isUnreachable(member, members));
-    if (unreachable.length === 0 && this.isPermitted)
+    if (unreachable.length === 0 && this.isPermitted && this.joiner === undefined)
       this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
     for (const member of unreachable) this.failIfListed(member);
   }
