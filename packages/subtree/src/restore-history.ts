@@ -13,6 +13,8 @@ import { copyOf } from './znode';
 export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
 
 const CHANGED_SINCE_PREVIEW = 'it was changed after the preview';
+const OTHER_ACL =
+  'its ACL was changed after that moment, so the old ACL could reveal its data; restore a later moment, or allow overwriting';
 const HIDDEN_CHILDREN = 'the parent had children that the access policy hides from the caller; restore it as a superuser';
 
 /**
@@ -95,6 +97,7 @@ function decide(difference: Difference, request: RestoreRequest, isUnconfirmed: 
   }
   const conflict = { action: 'conflict', reason: CHANGED_SINCE_PREVIEW } as const;
   if (before === null) return isUnconfirmed ? conflict : stat;
+  if (after === null && aclDiffers && !request.overwrite) return { action: 'failed', reason: OTHER_ACL };
   const existing = after === null ? null : { stat: after.stat, acl: after.acl, dataDiffers, aclDiffers };
   const step = planStep(
     copyOf(path, stat, before.noData ? null : before.data, before.acl),

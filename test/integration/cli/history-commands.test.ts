@@ -198,7 +198,7 @@ test('restore fails for a path that exists neither at the moment nor now', async
   });
 });
 
-test('restore --to does not copy a znode with the ACL that it had before it was tightened', async () => {
+test('restore does not copy or recreate a znode with the ACL that it had before it was tightened', async () => {
   const { zxid } = await client.create('/tightened/key', 'secret', { parents: true });
   await client.setAcl('/tightened/key', ownAcl);
   const restore = ['restore', '/tightened', '--at', zxid, '--to', '/tightened-old', '--yes', ...BOB];
@@ -207,6 +207,9 @@ test('restore --to does not copy a znode with the ACL that it had before it was 
   await client.delete('/tightened/key');
   expect(await grove(restore)).toMatchObject(refusal);
   expect(await client.exists('/tightened-old')).toBeNull();
+  const inPlace = await grove(['restore', '/tightened', '--at', zxid, '--yes', ...BOB]);
+  expect(`${inPlace.code} ${inPlace.out}${inPlace.err}`).toMatch(/^1 [^]*its ACL was changed after that moment/);
+  expect(await client.exists('/tightened/key')).toBeNull();
   expect(await grove([...restore, '--acl', 'auth::cdrwa'])).toMatchObject({ code: 0 });
   expect(await grove(['get', '/tightened-old/key', ...BOB])).toMatchObject({ code: 0, out: 'secret' });
   expect(await grove(['get', '/tightened-old/key'])).toMatchObject({ code: 1 });

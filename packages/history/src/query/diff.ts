@@ -89,6 +89,8 @@ class Comparison {
   private readonly view: ZnodeView;
   /** The highest sequence counters with which znodes were deleted, if those exceed the earlier ones. */
   private readonly lastCounters = new Map<number, number>();
+  /** The paths whose earlier znodes had another ACL when they were deleted. */
+  private readonly deletedWithOtherAcl = new Set<number>();
 
   constructor(
     private readonly query: QueryState,
@@ -101,11 +103,13 @@ class Comparison {
     this.view = new ZnodeView(query, values, audience, withData);
   }
 
-  /** A restored znode must not repeat the numbers that it issued between the moment and its deletion. */
+  /** A restored znode must not repeat the numbers that it issued between the moment and its deletion, nor silently lose a later ACL. */
   noteDeletion(path: number, state: number): void {
     const { states } = this.query;
     const before = this.before(path);
     if (before === 0) return;
+    if (states.compareCreation(before, state) === 0 && states.word(before, Word.acl) !== states.word(state, Word.acl))
+      this.deletedWithOtherAcl.add(path);
     const counter = states.word(state, Word.creations);
     if (counter > (this.lastCounters.get(path) ?? states.word(before, Word.creations))) this.lastCounters.set(path, counter);
   }
@@ -142,7 +146,7 @@ class Comparison {
       const [before, after] = this.statesOf(id);
       const existsAtBoth = before !== 0 && after !== 0;
       const dataDiffers = this.dataDiffers(id);
-      const aclDiffers = this.aclDiffers(id);
+      const aclDiffers = after === 0 ? this.deletedWithOtherAcl.has(id) : this.aclDiffers(id);
       const isSameZnode = existsAtBoth && query.states.compareCreation(before, after) === 0;
       if (isSameZnode && !dataDiffers && !aclDiffers && ifReadable(query, before) !== 0) continue;
       const path = query.paths.textOf(id);

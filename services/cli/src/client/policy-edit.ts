@@ -42,12 +42,22 @@ export function editPolicy(
 ): Promise<void> {
   const changed = (before: AccessPolicy): AccessPolicy => ({ ...before, ...change(before) });
   return withPolicy(context, async (client) => {
-    if (allowMissing !== true) {
-      const { policy } = await readPolicy(client);
-      await requirePaths(client, policy, changed(policy));
-    }
+    const { policy } = await readPolicy(client);
+    const after = changed(policy);
+    await refuseOwnDenial(client, policy, after);
+    if (allowMissing !== true) await requirePaths(client, policy, after);
     await changePolicy(client, changed);
   });
+}
+
+/** Throws if a new denial names the caller, who is a superuser. The policy does not show the superuser of the replicas' settings. */
+async function refuseOwnDenial(client: GroveClient, before: AccessPolicy, after: AccessPolicy): Promise<void> {
+  const denials = ({ rules }: AccessPolicy): AccessPolicy['rules'] => rules.filter(({ deny = [] }) => deny.length > 0);
+  const own = (await client.whoAmI()).filter(({ scheme }) => scheme === 'x509').map(({ id }) => `x509:${id}`);
+  const known = new Set(denials(before).map(({ who, path }) => `${who}\n${path}`));
+  const futile = denials(after).find(({ who, path }) => own.includes(who) && !known.has(`${who}\n${path}`));
+  if (futile !== undefined)
+    throw new CliError(`${futile.who} is your superuser certificate, which no denial restricts; give the restricted client another one`);
 }
 
 /** Throws if a new rule needs a znode that does not exist. A misspelled denial protects nothing, and a grantee cannot create a parent. */

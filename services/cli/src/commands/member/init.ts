@@ -16,7 +16,7 @@ export async function initialize(context: Context): Promise<void> {
   const noLeader = new CliError(
     bootstrapped
       ? 'the cluster was initialized, but it has no leader yet; `grove check` shows why'
-      : 'a cluster already exists, so nothing was changed. It has no leader; `grove check` shows why',
+      : 'a cluster already exists, so nothing was changed. It has no leader; `grove check` shows why. Replicas remember a cluster that they have found, so if you have emptied all data directories on purpose, restart all replicas first',
   );
   const clusterId = await atAnyEndpoint(context, async (endpoint) => {
     const { leader, clusterId: id = '' } = await status(endpoint, { ...connection, timeoutMs: options.timeoutMs });
