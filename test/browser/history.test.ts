@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { connect, type GroveClient } from '@grove/client';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
@@ -186,6 +187,24 @@ describeInBrowser('the History tab in a browser', () => {
     await dialog().getByText('NOAUTH').waitFor();
   });
 
+  test('finds deletions behind many other changes', async () => {
+    await client.put('/filtered/app/a', 'x', { parents: true });
+    for (const path of ['/filtered/app/a', '/filtered/app']) await client.delete(path);
+    await client.delete((await client.create('/filtered/owned', '', { ephemeral: true })).path);
+    await client.multi(Array.from({ length: 600 }, (_, at) => ({ type: 'create', path: `/filtered/n${at}`, data: '' })));
+    await openHistory('/filtered');
+    const summaries = () => entries().locator('.entry-summary').allInnerTexts();
+    await page.getByLabel('Show').selectOption('Deletions');
+    await page.getByText('No older deletions').waitFor();
+    expect(await summaries()).toEqual(['Deleted /filtered/owned', 'Deleted /filtered/app and 1 descendant']);
+    await page.getByLabel('Show').selectOption('Deletions, except of ephemeral znodes');
+    await entry('/filtered/owned').waitFor({ state: 'detached' });
+    await entry('Deleted').getByRole('button', { name: 'Restore to before' }).click();
+    await press('Restore 2 znodes');
+    await dialog().getByText('Restored 2 znodes.').waitFor();
+    await press('Close');
+  });
+
   test('explains that a moment is not retained', async () => {
     await openHistory('/listed');
     await page.getByLabel('Up to').fill('2001-01-01T00:00');
@@ -198,5 +217,17 @@ describeInBrowser('the History tab in a browser', () => {
     await page.route('**/ListChanges', (route) => route.fulfill({ status: 501, json: { code: 'unimplemented', message } }));
     await openHistory('/listed');
     await page.getByRole('alert').getByText('The history is disabled.').waitFor();
+  });
+
+  // This test replaces the cluster, so it must be the last.
+  test('shows nothing of a cluster that was recreated', async () => {
+    await openHistory('/listed');
+    await entry('Created /listed').waitFor();
+    await client.close();
+    await cluster.kill(1);
+    rmSync(cluster.dataDirectory(1), { recursive: true });
+    cluster.startReplica(1);
+    await page.getByRole('heading', { name: 'The endpoints now lead to another cluster' }).waitFor();
+    expect(await page.locator('body').innerText()).not.toMatch(/zxid|listed|replicas are up/);
   });
 });

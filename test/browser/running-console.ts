@@ -37,6 +37,10 @@ export class RunningConsole {
     return Number(new URL(this.url).port);
   }
 
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    this.child.kill(name);
+  }
+
   /** Sends SIGINT and returns the exit code. */
   async stop(): Promise<number | null> {
     this.child.kill('SIGINT');

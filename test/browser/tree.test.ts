@@ -12,7 +12,9 @@ import { describeInBrowser, startHeadlessShell } from './chromium';
 import { RunningConsole } from './running-console';
 import { aclCases } from './tree-cases/acl-cases';
 import { browsingCases } from './tree-cases/browsing-cases';
+import { deleteCases } from './tree-cases/delete-cases';
 import { editorCases } from './tree-cases/editor-cases';
+import { formCases } from './tree-cases/form-cases';
 import { transferCases } from './tree-cases/transfer-cases';
 import { createChildren, openConsolePage, openPath, type TreeFixture } from './tree-cases/tree-fixture';
 
@@ -128,28 +130,6 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'delete asks for confirmation again if the subtree has grown',
-    async () => {
-      await other.create('/grown');
-      await open('/grown');
-      await page.getByRole('button', { name: 'Delete' }).click();
-      const question = page.getByRole('dialog');
-      const confirmButton = question.getByRole('button', { name: /^Delete/ });
-      await confirmButton.and(page.locator(':enabled')).waitFor();
-      await other.create('/grown/late');
-      await confirmButton.click();
-      await question.getByText('changed after the dialog opened').waitFor();
-      await other.sync();
-      await other.exists('/grown/late');
-      await question.getByRole('button', { name: 'Delete 2 znodes' }).click();
-      await line('grown').waitFor({ state: 'detached' });
-      await other.sync();
-      await expect(other.exists('/grown')).rejects.toThrow('NONODE');
-    },
-    minutes,
-  );
-
-  test(
     'a double click creates only one znode',
     async () => {
       await other.create('/numbered');
@@ -241,7 +221,7 @@ describeInBrowser('the console in a browser', () => {
     open,
     createChildren: (parent, count) => createChildren(other, parent, count),
   };
-  for (const cases of [editorCases, browsingCases, aclCases, transferCases]) cases(fixture);
+  for (const cases of [editorCases, formCases, deleteCases, browsingCases, aclCases, transferCases]) cases(fixture);
 
   test(
     'fails over to another replica and shows a notice',

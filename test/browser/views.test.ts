@@ -400,12 +400,31 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await header('degraded').getByText('2 of 3 replicas are up').waitFor();
       await cluster.kill(2);
       await header('down').getByText('No leader: 1 of 3 replicas are up').waitFor();
+      await page.getByText('This is the last known state, because no leader is reachable').waitFor();
       // A page that is opened during the outage starts with the remedy.
       await goTo('/');
       await nextStep().getByText('start the missing voters').waitFor();
       for (const id of [2, 3]) cluster.startReplica(id);
       await cluster.waitReady();
       await page.locator('header .connection a').waitFor({ state: 'detached' });
+    },
+    minutes,
+  );
+
+  test(
+    'a hung console server is not blamed on the replicas',
+    async () => {
+      const verdict = page.getByRole('heading', { level: 1 });
+      await verdict.getByText('3 of 3 replicas are up').waitFor();
+      await page.evaluate(`verdicts_ = []; new MutationObserver(() => verdicts_.push(document.querySelector('h1')?.textContent))
+        .observe(document.body, { subtree: true, childList: true, characterData: true })`);
+      grove.signal('SIGSTOP');
+      await verdict
+        .getByText('the console server does not respond')
+        .waitFor()
+        .finally(() => grove.signal('SIGCONT'));
+      await verdict.getByText('3 of 3 replicas are up').waitFor();
+      expect(await page.evaluate('verdicts_.join()')).not.toMatch(/0 of 3|No replica/);
     },
     minutes,
   );

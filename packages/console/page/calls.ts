@@ -1,12 +1,18 @@
-import { recordResponse, recordFailure } from './connection';
+import { isOtherCluster, recordConsoleResponse, recordResponse, recordFailure } from './connection';
 import { isAuthenticated, token } from './token';
+
+/** The writes that the cluster applies at most once per request ID. */
+const writes = new Set(['Create', 'Delete', 'SetData', 'SetAcl', 'Put', 'Multi', 'AdvanceSequence']);
+/** The console server gives up on a write much sooner, so this timeout expires only if that server hangs. */
+const writeTimeoutMs = 30_000;
+const probeTimeoutMs = 4_000;
 
 /** The error of a failed RPC. */
 export class CallError extends Error {
   constructor(
     /** gRPC status code, such as `not_found` or `unavailable`. */
     readonly code: string,
-    /** Grove error name, such as NONODE or BADVERSION. Empty if the error has none. */
+    /** Grove error name, such as NONODE or BADVERSION. NOCONSOLE if the console server did not respond. Empty if the error has none. */
     readonly reason: string,
     message: string,
   ) {
@@ -20,17 +26,52 @@ export interface CallOptions {
   /** ID of the replica that must serve the request. By default, any available replica serves it. */
   readonly replica?: number;
   readonly signal?: AbortSignal;
+  /** For a write: the ID of an earlier attempt whose outcome is unknown. By default, the write gets a new ID. */
+  readonly requestId?: string;
 }
 
 /**
  * Calls a unary RPC: `await call<GetDataResponse>('GetData', { path })`. Messages use the proto3 JSON mapping: lowerCamelCase names, 64-bit
  * integers as strings, bytes as base64, and default values present or omitted. The responses of MaintenanceService and
- * DiagnosticsService have the types of `@grove/wire` instead. Throws a CallError.
+ * DiagnosticsService have the types of `@grove/wire` instead. Throws a CallError, which is OUTCOMEUNKNOWN if a write's response was lost.
  */
 export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
+  const isWrite = writes.has(method);
+  if (!isWrite && method !== 'TerminateSession') return callOnce(method, request, options);
+  // The page chooses the ID, because a browser also repeats a request by itself if its connection is reset.
+  const body = isWrite
+    ? { ...request, call: { ...(request as { readonly call?: object }).call, requestId: options.requestId ?? newRequestId() } }
+    : request;
+  const signal = AbortSignal.timeout(writeTimeoutMs);
+  try {
+    return await callOnce(method, body, { ...options, signal });
+  } catch (error) {
+    if (!signal.aborted && !(error instanceof CallError && error.reason === 'NOCONSOLE')) throw error;
+    throw new CallError('unknown', 'OUTCOMEUNKNOWN', 'OUTCOMEUNKNOWN: the response of the console server was lost');
+  }
+}
+
+export function newRequestId(): string {
+  return btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(16))));
+}
+
+let probe: Promise<void> | null = null;
+
+/** Resolves after the console server has answered a request that needs no replica. Otherwise rejects with NOCONSOLE. */
+export function probeConsole(): Promise<void> {
+  probe ??= fetch('/', { method: 'HEAD', signal: AbortSignal.timeout(probeTimeoutMs) })
+    .then(recordConsoleResponse, (error: unknown) => {
+      throw consoleFailure(error);
+    })
+    .finally(() => (probe = null));
+  return probe;
+}
+
+async function callOnce<T>(method: string, request: object, options: CallOptions): Promise<T> {
   const response = await post(method, request, options);
+  isOtherCluster.set(false);
   return (await response.json().catch((error: unknown) => {
-    throw interruptedError(error);
+    throw unanswered(error, options.signal);
   })) as T;
 }
 
@@ -53,7 +94,7 @@ export function stream<T>(
     let partialLine = '';
     for (;;) {
       const { value, done } = await reader.read().catch((error: unknown) => {
-        throw interruptedError(error);
+        throw new CallError('unavailable', 'CONNECTIONLOSS', `the response was interrupted (${String(error)})`);
       });
       if (done || stopped.signal.aborted) return;
       const lines = (partialLine + value).split('\n');
@@ -90,18 +131,21 @@ async function post(method: string, request: object, { service = 'CoordinationSe
     body: JSON.stringify(request),
     ...(signal !== undefined && { signal }),
   }).catch((error: unknown) => {
-    if (signal?.aborted === true) throw new CallError('canceled', '', 'the request was canceled');
-    const reason = 'cannot reach the console server; check that `grove console` or `npm start` is still running';
-    recordFailure(reason, true);
-    throw new CallError('unavailable', 'CONNECTIONLOSS', `${reason} (${String(error)})`);
+    throw unanswered(error, signal);
   });
+  recordConsoleResponse();
   const endpoint = response.headers.get('grove-replica');
   // Record which replica responded, so that the page can show it as the connected replica. Skip this if the caller addressed a specific
   // replica.
   if (endpoint !== null && replica === undefined) recordResponse(endpoint);
   if (response.ok) return response;
-  const error = errorOf((await response.json().catch(() => ({}))) as ErrorBody);
+  const error = errorOf(
+    (await response.json().catch((failure: unknown) => {
+      throw unanswered(failure, signal);
+    })) as ErrorBody,
+  );
   if (error.reason === 'NOTOKEN') isAuthenticated.set(false);
+  if (error.reason === 'WRONGCLUSTER' && replica === undefined) isOtherCluster.set(true);
   if (error.reason === 'CONNECTIONLOSS' && replica === undefined) recordFailure(error.message);
   throw error;
 }
@@ -110,6 +154,12 @@ function errorOf({ code = 'unknown', message = 'could not parse the response' }:
   return new CallError(code, /^[A-Z]{4,}(?=$|:)/.exec(message)?.[0] ?? '', message);
 }
 
-function interruptedError(error: unknown): CallError {
-  return new CallError('unavailable', 'CONNECTIONLOSS', `the response was interrupted (${String(error)})`);
+function unanswered(error: unknown, signal: AbortSignal | undefined): CallError {
+  return signal?.aborted === true ? new CallError('canceled', '', 'the request was canceled') : consoleFailure(error);
+}
+
+function consoleFailure(error: unknown): CallError {
+  const reason = 'the console server does not respond; check that `grove console` or `npm start` is still running';
+  recordFailure(reason, true);
+  return new CallError('unavailable', 'NOCONSOLE', `${reason} (${String(error)})`);
 }

@@ -1,4 +1,4 @@
-import { recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } from './connection';
+import { recordConsoleResponse, recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } from './connection';
 
 /** Replace the Preact hooks with an empty mock, because these tests render no components. */
 jest.mock('preact/hooks', () => ({}));
@@ -30,6 +30,7 @@ test('keeps reporting an unreachable console server as the error until that serv
   recordFailure('cannot reach the console server', true);
   watchInterrupted(watch, 'the response was interrupted');
   expect(connection.get()).toMatchObject({ errorMessage: 'cannot reach the console server', isConsoleGone: true });
+  recordConsoleResponse();
   recordResponse('a:1');
   expect(connection.get().isConsoleGone).toBe(false);
   watchResumed(watch);

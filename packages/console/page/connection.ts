@@ -17,6 +17,9 @@ const failoverNoticeMs = 15_000;
 
 export const connection = new Store<Connection>({ replica: '', errorMessage: '', isConsoleGone: false, lost: '' });
 
+/** True while the endpoints refuse requests because they belong to another cluster than the one that the console server has pinned. */
+export const isOtherCluster = new Store(false);
+
 let forget: ReturnType<typeof setTimeout> | undefined;
 let lastResponder = '';
 /** Watches that were interrupted and have not resumed. */
@@ -29,10 +32,7 @@ const brokenWatches = new Set<object>();
 export function recordResponse(replica: string): void {
   lastResponder = replica;
   const before = connection.get();
-  if (brokenWatches.size > 0) {
-    if (before.isConsoleGone) connection.set({ ...before, isConsoleGone: false });
-    return;
-  }
+  if (brokenWatches.size > 0) return;
   const isOther = before.replica !== '' && before.replica !== replica;
   if (!isOther && before.errorMessage === '') {
     if (before.replica === '') connection.set({ ...before, replica });
@@ -41,6 +41,13 @@ export function recordResponse(replica: string): void {
   connection.set({ replica, errorMessage: '', isConsoleGone: false, lost: isOther ? before.replica : before.lost });
   clearTimeout(forget);
   forget = setTimeout(() => connection.set({ ...connection.get(), lost: '' }), failoverNoticeMs);
+}
+
+/** Records that the console server has responded, whatever the state of the cluster. */
+export function recordConsoleResponse(): void {
+  const before = connection.get();
+  if (before.isConsoleGone)
+    connection.set({ ...before, isConsoleGone: false, errorMessage: brokenWatches.size > 0 ? 'the watch was interrupted' : '' });
 }
 
 /** Records that a request failed because no replica was reachable, or because the console server itself was unreachable. */

@@ -29,7 +29,7 @@ export function HeaderStatus(): JSX.Element {
   const state = errorMessage !== '' ? 'lost' : lost !== '' ? 'moved' : 'good';
   const text = {
     lost: isConsoleGone
-      ? 'The console server has stopped. Restart it.'
+      ? 'The console server does not respond'
       : `${replica === '' ? 'No replica is reachable' : 'Connection to the cluster lost'}; retrying`,
     moved: `Failed over from ${lost} to ${replica}`,
     good: replica,

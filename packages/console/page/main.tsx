@@ -2,10 +2,13 @@ import { render } from 'preact';
 import { useState } from 'preact/hooks';
 import { ClusterView } from './cluster/cluster-view';
 import { useClusterPolling } from './cluster/use-cluster';
+import { isOtherCluster } from './connection';
 import { HeaderStatus } from './header-status';
+import { keepFocus } from './keep-focus';
 import { useKeys } from './keys';
 import { KeysHelp } from './keys-help';
 import { LocksView } from './locks/locks-view';
+import { OtherCluster, OutdatedNote } from './outdated-state';
 import { go, hashOf, route, views, type ViewName } from './route';
 import { ServicesView } from './services/services-view';
 import { SessionsView } from './sessions/sessions-view';
@@ -27,6 +30,7 @@ const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, c
 function App() {
   const { view, subpath } = useStore(route);
   const admitted = useStore(isAuthenticated);
+  const isOther = useStore(isOtherCluster);
   const [hasHelp, setHelp] = useState(false);
   useClusterPolling(admitted, view === 'cluster');
   useKeys({
@@ -49,15 +53,14 @@ function App() {
             </a>
           ))}
         </nav>
-        <HeaderStatus />
+        {isOther ? <span class="connection lost is-down">Another cluster</span> : <HeaderStatus />}
         <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keyboard shortcuts" title="Keyboard shortcuts (?)">
           ?
         </button>
         <ThemeSwitch />
       </header>
-      <main>
-        <View subpath={subpath} />
-      </main>
+      {view !== 'cluster' && !isOther && <OutdatedNote />}
+      <main tabIndex={-1}>{isOther ? <OtherCluster /> : <View subpath={subpath} />}</main>
       {hasHelp && <KeysHelp onClose={() => setHelp(false)} />}
     </>
   );
@@ -76,4 +79,5 @@ function Locked() {
   );
 }
 
+keepFocus();
 render(<App />, document.body);

@@ -36,7 +36,15 @@ export function go(view: ViewName, subpath = ''): void {
   location.hash = hashOf(view, subpath);
 }
 
-addEventListener('hashchange', () => {
+/** While this set is not empty, a navigation is undone, and its functions are called instead. */
+export const navigationGuards = new Set<() => void>();
+
+addEventListener('hashchange', ({ oldURL }) => {
+  if (navigationGuards.size > 0) {
+    history.pushState(null, '', oldURL);
+    for (const guard of navigationGuards) guard();
+    return;
+  }
   const next = routeOf(location.hash);
   const { view, subpath } = route.get();
   if (next.view !== view || next.subpath !== subpath) route.set(next);

@@ -106,7 +106,7 @@ export class ClusterProxy {
         const reason = retryReasonOf(response);
         if (reason === null || !isRepeatable || (reason === 'WRONGCLUSTER' && !wasSent && attempt >= this.endpoints.length))
           return response;
-        wasSent ||= reason === 'OUTCOMEUNKNOWN';
+        wasSent ||= reason === 'OUTCOMEUNKNOWN' || reason === 'OPERATIONTIMEOUT';
         if (isLast && (!wasSent || isReadOnly(call.method))) return response;
         if (isLast) throw new ReplicaUnavailableError(`${endpoint}: ${reason}`, true);
       } catch (error) {

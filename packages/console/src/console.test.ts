@@ -168,10 +168,12 @@ describe('replica selection', () => {
     const texts = await Promise.all([
       outcomeOf('SetData', lostAtFirst()),
       outcomeOf('SetData', unknown),
+      outcomeOf('SetData', (_, response) => json(response, 504, { code: 'deadline_exceeded', message: 'OPERATIONTIMEOUT' })),
       outcomeOf('SetData', notReady),
       outcomeOf('GetData', lostAtFirst()),
     ]);
     expect(texts.map((text) => /[A-Z]{6,}/.exec(text)?.[0])).toEqual([
+      'OUTCOMEUNKNOWN',
       'OUTCOMEUNKNOWN',
       'OUTCOMEUNKNOWN',
       'CONNECTIONLOSS',

@@ -61,6 +61,21 @@ export function aclCases(fixture: TreeFixture): void {
   );
 
   test(
+    'renaming the user of a digest entry requires the password',
+    async () => {
+      await edit('/renamed', [anyone(31), { rights: 1, identity: digestIdentity('bob', 'secret') }]);
+      await entry(2).getByLabel('ID').fill(digestIdentity('bob', 'secret').id.replace('bob', 'ann'));
+      await button(dialog(), 'Save').click();
+      await entry(2).getByRole('alert').getByText('would match nobody').waitFor();
+      await entry(2).getByLabel('Password').fill('secret');
+      await button(dialog(), 'Save').click();
+      await dialog().waitFor({ state: 'detached' });
+      expect(await aclOf('/renamed')).toEqual([anyone(31), { rights: 1, identity: digestIdentity('ann', 'secret') }]);
+    },
+    caseTimeoutMs,
+  );
+
+  test(
     'does not save a masked password hash',
     async () => {
       await edit('/masked', [anyone(1), { rights: 31, identity: digestIdentity('bob', 'secret') }]);

@@ -1,6 +1,5 @@
-import type { Page } from 'playwright-core';
 import { until } from '../../cluster/until';
-import { button, caseTimeoutMs, markup, type TreeFixture } from './tree-fixture';
+import { button, caseTimeoutMs, holdCalls, markup, type TreeFixture } from './tree-fixture';
 
 type Browsing = Pick<TreeFixture, 'page' | 'client' | 'open'>;
 
@@ -29,14 +28,6 @@ export async function expectPaging(fixture: Browsing, parent: string, count: num
   await expectFirst('n001234');
   await page.getByLabel('Filter children by name').fill('N002999');
   await expectFirst('n002999');
-}
-
-/** Delays the page's calls of an RPC until the returned function is called. */
-async function holdCalls(page: Page, method: string): Promise<() => void> {
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
-  await page.route(`**/${method}`, (route) => released.then(() => route.continue()));
-  return release;
 }
 
 export function browsingCases(fixture: TreeFixture): void {

@@ -206,6 +206,43 @@ export function transferCases(fixture: TreeFixture): void {
   );
 
   test(
+    'an export is imported under the name of its root, with its dotfiles',
+    async () => {
+      const { page, client } = fixture;
+      for (const name of ['.env', '.DS_Store', '._a', '.git/HEAD'])
+        await client.create(`/named/my app.v1/${name}`, name, { parents: true });
+      const content = await contentOf('/named');
+      await start('Export', '/named/my app.v1');
+      await button(dialog(), 'Preview').click();
+      const [download] = await Promise.all([page.waitForEvent('download'), button(dialog(), 'Download').click()]);
+      const file = { name: 'in.zip', mimeType: 'application/zip', buffer: readFileSync(await download.path()) };
+      await client.create('/named-again', empty);
+      for (const opened of ['/named-again', '/named-again/my app.v1']) {
+        await start('Import', opened);
+        await dialog().getByLabel('Zip file').setInputFiles(file);
+        await button(dialog(), 'Preview').click();
+        await shows('of data to /named-again/my app.v1,');
+        if (opened === '/named-again') await confirm().then(() => shows('Imported 6 znodes'));
+      }
+      expect(await contentOf('/named-again')).toEqual(content);
+    },
+    caseTimeoutMs,
+  );
+
+  test(
+    'an import that skips a symbolic link needs consent, and is not reported as a success',
+    async () => {
+      await importZip(zipSync({ file: Buffer.from('a'), link: [Buffer.from('file'), { os: 3, attrs: 0o120777 << 16 }] }), '/linked');
+      await shows('Symbolic links are skipped (1)');
+      expect(await button(dialog(), 'Import 2 znodes').isDisabled()).toBe(true);
+      await dialog().getByLabel('Accept an incomplete result').check();
+      await confirm();
+      await shows('Imported 2 znodes to /linked. The result may be incomplete.');
+    },
+    caseTimeoutMs,
+  );
+
+  test(
     'refuses to move znodes that are unreadable, masked, hidden or under a denial',
     async () => {
       const { client, grove } = fixture;
@@ -232,6 +269,11 @@ export function transferCases(fixture: TreeFixture): void {
         await preview('/target');
         await shows(message);
       }
+      expect(await button(dialog(), 'Copy 1 znode').isDisabled()).toBe(true);
+      await start('Export', '/guarded');
+      await button(dialog(), 'Preview').click();
+      await dialog().getByLabel('Accept an incomplete result').waitFor();
+      expect(await button(dialog(), 'Download').isDisabled()).toBe(true);
       expect(await client.exists('/target')).toBeNull();
     },
     caseTimeoutMs,

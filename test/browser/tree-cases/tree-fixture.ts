@@ -23,6 +23,14 @@ export function button(within: Page | Locator, name: string): Locator {
   return within.getByRole('button', { name, exact: true });
 }
 
+/** Delays the page's calls of an RPC until the returned function is called. */
+export async function holdCalls(page: Page, method: string): Promise<() => void> {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(`**/${method}`, (route) => released.then(() => route.continue()));
+  return release;
+}
+
 /** Returns a znode's data after all acknowledged writes. */
 export async function dataOf(client: GroveClient, path: string): Promise<Buffer> {
   await client.sync();

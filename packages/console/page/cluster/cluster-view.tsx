@@ -75,7 +75,7 @@ function ConsoleGone(): JSX.Element {
   return (
     <div class="cluster-view">
       <h1 class="verdict is-problem" aria-live="polite">
-        The cluster's health is unknown: the console server is unreachable
+        The cluster's health is unknown: the console server does not respond
       </h1>
       <p>
         <strong>Next step: </strong>restart <code>grove console</code>, <code>grove start</code> or <code>npm start</code>, and open the URL

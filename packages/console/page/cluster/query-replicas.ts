@@ -1,6 +1,6 @@
 import type { ClusterMember, Membership } from '@grove/wire';
 import type { ProbeFailure } from '@grove/diagnosis';
-import { CallError, call } from '../calls';
+import { CallError, call, probeConsole } from '../calls';
 
 /** Response timeout per replica, the same as in `grove check`. */
 const RESPONSE_TIMEOUT_MS = 2_000;
@@ -28,7 +28,7 @@ async function readMembers(): Promise<void> {
 /** Replicas whose last request timed out. */
 const hanging = new Set<number>();
 
-/** Sends a request to one specific replica, without failover. */
+/** Sends a request to one specific replica, without failover. Rejects if the console server does not respond. */
 export async function queryReplica<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
   let response = await queryOnce<T>(replica, method, request, service);
   // Retry once before reporting a replica as hung, because the first request to a replica can be slow.
@@ -40,18 +40,30 @@ export async function queryReplica<T>(replica: number, method: string, request: 
 
 async function queryOnce<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
   const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), RESPONSE_TIMEOUT_MS);
   const sentMs = Date.now();
+  const answered = call<T>(method, request, { service, replica, signal: late.signal });
   try {
-    return { replica, sentMs, answer: await call<T>(method, request, { service, replica, signal: late.signal }), silence: null };
+    const answer = await Promise.race([answered, replicaTimeout(late.signal)]);
+    if (answer !== null) return { replica, sentMs, answer, silence: null };
+    return { replica, sentMs, answer: null, silence: { kind: 'hangs', reason: `no response within ${RESPONSE_TIMEOUT_MS / 1_000} s` } };
   } catch (error) {
-    const silence: ProbeFailure = late.signal.aborted
-      ? { kind: 'hangs', reason: `no response within ${RESPONSE_TIMEOUT_MS / 1_000} s` }
-      : failureOf(error);
-    return { replica, sentMs, answer: null, silence };
+    if (error instanceof CallError && error.reason === 'NOCONSOLE') throw error;
+    // This call tries all endpoints, so it shows whether they all belong to another cluster.
+    if (error instanceof CallError && error.reason === 'WRONGCLUSTER') void readMembers().catch(() => undefined);
+    return { replica, sentMs, answer: null, silence: failureOf(error) };
   } finally {
-    clearTimeout(timer);
+    late.abort();
   }
+}
+
+/** The second half of the timeout starts after the console server has responded, so that its delay is not attributed to a replica. */
+async function replicaTimeout(ended: AbortSignal): Promise<null> {
+  const half = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, RESPONSE_TIMEOUT_MS / 2));
+  await half();
+  if (ended.aborted) return null;
+  await probeConsole();
+  await half();
+  return null;
 }
 
 /** Sends the same request to all members in parallel. */

@@ -1,6 +1,7 @@
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
 import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
 import type { Examination, ReplicaStatus } from '@grove/wire';
+import { CallError } from '../calls';
 import { Store } from '../store';
 import { ActivityLog, type Activity } from './activity';
 import { queryReplica, clusterMembers } from './query-replicas';
@@ -33,7 +34,7 @@ export interface ClusterPoll {
 /** The history of load samples. It is shared by all views for the lifetime of the page. */
 const log = new ActivityLog();
 
-/** The latest poll, or null before the first. `error` is set if the member list could not be loaded. */
+/** The latest poll, or null if there is none or it failed. `error` is set if the member list could not be loaded. */
 export const clusterState = new Store<{ readonly poll: ClusterPoll | null; readonly error: unknown }>({ poll: null, error: null });
 
 /** Keeps `clusterState` current. It polls in every view, for the header and so that the charts have history when the Cluster view opens. */
@@ -47,7 +48,9 @@ export function useClusterPolling(isEnabled: boolean, isViewOpen: boolean): void
         const poll = await pollCluster(before);
         if (!signal.aborted) clusterState.set({ poll, error: null });
       } catch (error) {
-        if (!signal.aborted) clusterState.set({ poll: before, error });
+        // A failure of the console server says nothing about the replicas.
+        const isConsole = error instanceof CallError && error.reason === 'NOCONSOLE';
+        if (!signal.aborted) clusterState.set({ poll: null, error: isConsole ? null : error });
       }
     },
     [isEnabled, isViewOpen],

@@ -4,13 +4,14 @@ import { countText } from '../count-text';
 import { EntryView } from './entry-view';
 import { HistoryError } from './history-error';
 import { LocalTime } from './local-time';
-import type { Selection } from './read-entries';
+import { filters, type Selection } from './read-entries';
 import { RestoreDialog } from './restore-dialog';
 import type { RestoreTarget } from './restore-target';
 import { useEntries } from './use-entries';
 
 /** The History tab of the znode view. The znode at `path` need not exist. */
 export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
+  const [filter, setFilter] = useState<Selection['filter']>('all');
   const [recursive, setRecursive] = useState(true);
   const [untilMs, setUntilMs] = useState<number | null>(null);
   const [reloads, setReloads] = useState(0);
@@ -29,6 +30,13 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
   return (
     <section class="history" aria-label="History">
       <form class="history-controls" onSubmit={onSubmit}>
+        <select aria-label="Show" value={filter} onChange={({ currentTarget }) => setFilter(currentTarget.value as Selection['filter'])}>
+          {Object.entries(filters).map(([value, label]) => (
+            <option key={value} value={value}>
+              {label}
+            </option>
+          ))}
+        </select>
         <label class="choice">
           <input type="checkbox" checked={recursive} onChange={(event) => setRecursive(event.currentTarget.checked)} />
           Include descendants
@@ -40,7 +48,7 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
         </label>
         <button type="submit">Refresh</button>
       </form>
-      <EntryList key={[path, recursive, reloads].join()} selection={{ path, recursive, untilMs }} onRestore={setTarget} />
+      <EntryList key={[filter, path, recursive, reloads].join()} selection={{ filter, path, recursive, untilMs }} onRestore={setTarget} />
       {target !== null && <RestoreDialog target={target} onClose={onClose} />}
     </section>
   );
@@ -53,6 +61,7 @@ interface ListProps {
 
 function EntryList({ selection, onRestore }: ListProps): JSX.Element {
   const { page, progress, error, loadMore } = useEntries(selection);
+  const subject = selection.filter === 'all' ? 'changes' : 'deletions';
   return (
     <>
       {page !== null && page.entries.length > 0 && (
@@ -67,7 +76,7 @@ function EntryList({ selection, onRestore }: ListProps): JSX.Element {
         {progress !== null && `Reading the history…${progress === 0 ? '' : ` ${countText(progress, 'change')} so far`}`}
         {page?.next === null && (
           <>
-            {page.entries.length === 0 ? 'There are no changes that you may read. ' : 'No older changes. '}
+            {page.entries.length === 0 ? `There are no ${subject} that you may read. ` : `No older ${subject}. `}
             The history begins at <LocalTime ms={page.first.timeMs} /> (zxid {page.first.zxid ?? 0}).
           </>
         )}

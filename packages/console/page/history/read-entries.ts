@@ -1,3 +1,4 @@
+import { isEphemeral } from '../tree/znode';
 import { burstChangeOf } from './burst-changes';
 import { changeReaderOf } from './change-reader';
 import { readHistory, type Change, type HistoryPoint, type HistoryRange } from './history-calls';
@@ -10,7 +11,10 @@ const PAGE_CHARACTERS = 8_000_000;
 const CONTINUATION_LIMIT_FIRST = 500;
 const CONTINUATION_LIMIT = 20_000;
 
+export const filters = { all: 'All changes', deletions: 'Deletions', lasting: 'Deletions, except of ephemeral znodes' } as const;
+
 export interface Selection {
+  readonly filter: keyof typeof filters;
   readonly path: string;
   readonly recursive: boolean;
   /** Selects only changes up to this time, in Unix milliseconds. Null for the newest changes. */
@@ -36,15 +40,19 @@ interface ListChangesResponse {
  * changes are read without their data. `onProgress` receives the number of changes read so far.
  */
 export async function readEntries(
-  { path, recursive, untilMs }: Selection,
+  { filter, path, recursive, untilMs }: Selection,
   newer: EntriesPage | null,
   signal: AbortSignal,
   onProgress: (changes: number) => void,
 ): Promise<EntriesPage> {
   const entries: HistoryEntry[] = [];
   const listedBursts = (newer?.entries ?? []).flatMap(({ burst }) => burst ?? []);
-  const read = { first: {} as HistoryPoint, changes: 0, characters: 0, cursor: newer?.next ?? '', hasMore: false };
+  const read = { first: {} as HistoryPoint, scanned: 0, changes: 0, characters: 0, cursor: newer?.next ?? '', hasMore: false };
   const isFull = (): boolean => read.changes >= PAGE_CHANGES || read.characters >= PAGE_CHARACTERS;
+  // The replica cannot filter by type, so a filtered list scans the changes in large queries without their data.
+  const isFiltered = filter !== 'all';
+  const isSelected = ({ type, before }: Change): boolean =>
+    !isFiltered || (type === 'CHANGE_TYPE_DELETED' && (filter === 'deletions' || !isEphemeral(before?.stat ?? {})));
   /** Runs one query. Returns the change that starts an entry which this query must not add, or null if there is none. */
   const list = async (limit: number, hasData: boolean): Promise<Change | null> => {
     let unread: Change | null = null;
@@ -55,10 +63,13 @@ export async function readEntries(
       read.hasMore = hasMore;
       for (const change of changes) {
         const burstChange = burstChangeOf(change);
-        if (!listedBursts.some((burst) => burst.includes(burstChange))) {
+        if (!isSelected(change)) {
+          // The change may end a burst.
+          for (const { burst } of entries) burst?.add(burstChange);
+        } else if (!listedBursts.some((burst) => burst.includes(burstChange))) {
           const listed = { ...change, hasData };
           if (!addToEntries(entries, listed)) {
-            if (isFull() || !hasData) {
+            if (isFull() || !(hasData || isFiltered)) {
               unread = change;
               return 'stop';
             }
@@ -67,14 +78,15 @@ export async function readEntries(
           read.changes += 1;
           read.characters += (change.before?.data?.length ?? 0) + (change.after?.data?.length ?? 0);
         }
+        read.scanned += 1;
         read.cursor = change.cursor;
       }
-      onProgress(read.changes);
+      onProgress(read.scanned);
       return 'more';
     });
     return unread;
   };
-  for (let query = 0; ;) {
+  for (let query = Number(isFiltered); ;) {
     const { cursor } = read;
     // The first query asks for one more change than a page has, which usually shows that the last entry is complete.
     const unread = await list([PAGE_CHANGES + 1, CONTINUATION_LIMIT_FIRST][query] ?? CONTINUATION_LIMIT, query === 0);

@@ -32,6 +32,7 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
   /** The latest preview and the choices that it was made with. Only a preview of the current choices can be confirmed. */
   const [previewed, setPreviewed] = useState<{ readonly choices: RestoreChoices; readonly run: RestoreRun } | null>(null);
   const [run, setRun] = useState<RestoreRun | null>(null);
+  const [acceptsOmissions, setAcceptsOmissions] = useState(false);
   const stop = useRef<(() => void) | null>(null);
   useEffect(
     () => startRestore(target, choices, null, (next) => next.state !== 'canceled' && setPreviewed({ choices, run: next })),
@@ -39,14 +40,10 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
   );
   useEffect(() => () => stop.current?.(), []);
   const isRunning = run?.state === 'running';
-  useEffect(() => {
-    const warn = (event: Event): void => event.preventDefault();
-    if (isRunning) addEventListener('beforeunload', warn);
-    return () => removeEventListener('beforeunload', warn);
-  }, [isRunning]);
 
   const preview = previewed?.choices === choices ? previewed.run : null;
-  const isReady = preview?.state === 'done' && preview.report.written > 0;
+  const mayBeIncomplete = preview?.report.mayBeIncomplete === true;
+  const isReady = preview?.state === 'done' && preview.report.written > 0 && (acceptsOmissions || !mayBeIncomplete);
   const close = (): void => (isRunning ? stop.current?.() : onClose(stop.current !== null));
   const confirm = (): void => {
     if (isReady) stop.current = startRestore(target, choices, preview.report, setRun);
@@ -67,14 +64,19 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
   const offered = choiceLabels.filter(([name]) => name !== 'withDescendants' || hasSubtrees || roots.length === 1);
   const leavesCopy = target.mayBeMove && !choices.deleteNewer && preview?.state === 'done' && preview.report.count('KEEP_NEWER') > 0;
   return (
-    <Dialog title={`Restore ${roots.length === 1 ? (roots[0]?.path ?? '') : countText(roots.length, 'path')}`} onClose={close}>
+    <Dialog
+      title={`Restore ${roots.length === 1 ? (roots[0]?.path ?? '') : countText(roots.length, 'path')}`}
+      onClose={close}
+      isBusy={isRunning}
+      onStop={close}
+    >
       <div class="restore">
         <p>
           To {roots.length === 1 ? 'its' : 'their'} state at zxid {target.zxid}
           {timeMs !== undefined && [' (', <LocalTime ms={timeMs} />, ')']}.
         </p>
         {earlier !== null && <EarlierMoment earlier={earlier} onChoose={previewAt} />}
-        {preview?.report.mayBeIncomplete === true && <p class="warning">{MAY_BE_INCOMPLETE}</p>}
+        {mayBeIncomplete && <p class="warning">{MAY_BE_INCOMPLETE}</p>}
         {run === null ? (
           <>
             <Scope target={target} />
@@ -89,6 +91,16 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
                   {label}
                 </label>
               ))}
+              {mayBeIncomplete && (
+                <label class="choice">
+                  <input
+                    type="checkbox"
+                    checked={acceptsOmissions}
+                    onChange={(event) => setAcceptsOmissions(event.currentTarget.checked)}
+                  />
+                  Accept an incomplete result
+                </label>
+              )}
             </div>
             {leavesCopy && (
               <p class="warning">If this change was a move, select Delete to remove the other copy. Otherwise, both copies will exist.</p>
@@ -181,17 +193,19 @@ function Outcome({ run: { state, report, error }, planned }: { readonly run: Res
       </>
     );
   }
+  const kept = report.count('KEEP_CHANGED');
+  const keptText = kept === 0 ? '' : ` The restore is incomplete: ${formatCount(kept)} changed since then and kept.`;
   const texts = {
     done:
       problems === 0
-        ? `Restored ${countText(report.written, 'znode')}.`
+        ? `Restored ${countText(report.written, 'znode')}.${keptText}`
         : `The restore is incomplete: ${formatCount(report.written)} restored, ${formatCount(problems)} not restored.`,
     canceled: `Stopped after at least ${written}. Completed writes remain; preview again to continue.`,
     failed: `The restore was interrupted after at least ${written}. Completed writes remain; preview again to continue.`,
   };
   return (
     <>
-      <p class={state === 'done' && problems === 0 ? 'restored' : 'warning'} role="status">
+      <p class={state === 'done' && problems + kept === 0 && !report.mayBeIncomplete ? 'restored' : 'warning'} role="status">
         {texts[state]}
       </p>
       <HistoryError error={error} />

@@ -8,17 +8,19 @@ import { go } from '../route';
 import { closeSessions, type Closing } from '../sessions/close-sessions';
 import { useClosing } from '../sessions/use-closing';
 import { PathText, UserText } from '../user-text';
-import { deleteSubtree } from './delete-subtree';
+import { changedPaths, deleteListed, listSubtree, lockOwnersIn, type Listing } from './delete-subtree';
 import { callInOrder } from './in-order';
-import { lockOwners } from './lock-owners';
 import { compareNames } from './natural-order';
+import { Notices } from './transfer/task-dialog';
 import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
 const namesShown = 5;
+const conflicts = ['BADVERSION', 'NOTEMPTY', 'NONODE'];
 
 /** The znode state that the dialog shows when it asks the user to confirm the deletion. */
 interface DeletePreview {
   readonly stat: Stat;
+  readonly listing: Listing;
   /** Number of descendants. */
   readonly count: number;
   readonly names: readonly string[];
@@ -29,73 +31,100 @@ interface DeletePreview {
 /** Confirmation dialog for deleting a znode and its descendants. */
 export function DeleteDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }) {
   const [seen, setSeen] = useState<DeletePreview | null>(null);
-  const [hasChanged, setChanged] = useState(false);
+  /** The znodes that changed after the user's last review, or null. */
+  const [changed, setChanged] = useState<readonly string[] | null>(null);
   const [error, setError] = useState<unknown>(null);
   /** Number of znodes deleted so far, over all attempts. */
   const [deleted, setDeleted] = useState(0);
   const [isDeleting, setDeleting] = useState(false);
   const { closing, controls } = useClosing();
-  const closed = useRef(new AbortController());
+  const [isWaiting, setWaiting] = useState(false);
+  const running = useRef(new AbortController());
   useEffect(() => {
-    readPreview(path).then(setSeen, setError);
-    return () => closed.current.abort();
+    readPreview(path, closing.signal).then(setSeen, setError);
   }, []);
+  // Stopping waits for the write in flight, so that the dialog can report what was deleted.
+  const stop = (): void => {
+    running.current.abort();
+    if (!isDeleting || isWaiting) onClose();
+  };
 
   const leave = (): void => {
     onClose();
     go('tree', parentOf(path));
   };
 
+  /** Deletes the subtree, unless it has something that `confirmed` did not show. Returns true if the subtree is gone. */
+  const deleteConfirmed = async (confirmed: DeletePreview, signal: AbortSignal): Promise<boolean> => {
+    let conflict = null as { readonly error: CallError; readonly size: number } | null;
+    for (let hasClosedSessions = false; ;) {
+      const now = await readPreview(path, signal).catch((failure: unknown) => {
+        if (failure instanceof CallError && failure.reason === 'NONODE') return null;
+        throw failure;
+      });
+      if (now === null) return true;
+      setSeen(now);
+      const paths = changedPaths(confirmed.listing, now.listing);
+      // The count includes znodes that the listing cannot show.
+      if (paths.length > 0 || now.count > confirmed.count) {
+        setChanged(paths);
+        return false;
+      }
+      if (!closing.force && now.owners.length > 0 && !hasClosedSessions) {
+        setWaiting(true);
+        await closeOwners(now.owners, closing).finally(() => setWaiting(false));
+        hasClosedSessions = true;
+        continue;
+      }
+      // Only deletions by other clients let the loop continue, so it ends.
+      if (conflict?.size === now.listing.size) throw conflict.error;
+      try {
+        await deleteListed(now.listing, signal, (count) => setDeleted((before) => before + count));
+        return true;
+      } catch (failure) {
+        if (!(failure instanceof CallError && conflicts.includes(failure.reason))) throw failure;
+        conflict = { error: failure, size: now.listing.size };
+      }
+    }
+  };
+
   const remove = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (seen === null) return;
-    const { signal } = closed.current;
+    running.current = new AbortController();
+    const { signal } = running.current;
     setError(null);
+    setChanged(null);
     setDeleting(true);
     try {
-      // The user's confirmation applies only to the state that the dialog showed, so first check that this state has not changed.
-      let now: DeletePreview | null = await readPreview(path);
-      if (signal.aborted) return;
-      const isUnconfirmed = ({ count, stat, owners }: DeletePreview, confirmed: readonly number[]): boolean =>
-        count > seen.count ||
-        stat.czxid !== seen.stat.czxid ||
-        stat.version !== seen.stat.version ||
-        owners.some((id) => !confirmed.includes(id));
-      let isMore = isUnconfirmed(now, seen.owners);
-      if (!isMore && !closing.force && now.owners.length > 0) {
-        now = await previewAfterClosing(path, now.owners, closing);
-        if (now === null) return leave();
-        isMore = isUnconfirmed(now, []);
-      }
-      setSeen(now);
-      setChanged(isMore);
-      if (!isMore) {
-        const { version = 0 } = seen.stat;
-        const onDeleted = (count: number): void => setDeleted((before) => before + count);
-        if (now.count === 0) await callInOrder('Delete', { path, version }, signal);
-        else await deleteSubtree(path, { signal, onDeleted }, version);
-        leave();
-      }
+      if (await deleteConfirmed(seen, signal)) leave();
     } catch (failure) {
-      if (signal.aborted) return;
-      setError(failure);
-      // Refresh the count after a partial deletion.
-      readPreview(path).then(setSeen, () => undefined);
+      const isUnknown = failure instanceof CallError && failure.reason === 'OUTCOMEUNKNOWN';
+      setError(signal.aborted && !isUnknown ? new Error('Stopped.') : failure);
+      // Refresh the count after a partial deletion, but never extend what the user has confirmed.
+      readPreview(path, closing.signal).then(
+        (now) => setSeen({ ...now, listing: seen.listing }),
+        () => undefined,
+      );
     }
     setDeleting(false);
   };
 
   const { stat = {}, count = 0, names = [], owners = [] } = seen ?? {};
   return (
-    <Dialog title="Delete znode?" onClose={onClose}>
+    <Dialog title="Delete znode?" onClose={onClose} isBusy={isDeleting} onStop={stop}>
       <form class="stack" onSubmit={(event) => void remove(event)}>
         <p class="path">
           <PathText path={path} />
         </p>
-        {hasChanged && (
-          <p class="warning" role="alert">
-            This znode or its subtree changed after the dialog opened. Review it and confirm again.
-          </p>
+        {changed !== null && (
+          <>
+            <p class="warning" role="alert">
+              This znode or its subtree changed after the dialog opened. Review it and confirm again. If it keeps changing, stop its writers
+              or use <code>grove rm -r</code>.
+            </p>
+            <Notices notices={[{ text: 'Added or changed', paths: changed, isWarning: true }]} />
+          </>
         )}
         {count > 0 && (
           <p class="warning">
@@ -115,9 +144,9 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
           <p class="warning">This ephemeral znode belongs to session {stat.ownerSessionId}, which may be using it to hold a lock.</p>
         )}
         <ErrorNote error={error} />
-        {error !== null && deleted > 0 && <p class="warning">{formatCount(deleted)} already deleted.</p>}
+        {!isDeleting && deleted > 0 && <p class="warning">{`The deletion is incomplete: ${formatCount(deleted)} already deleted.`}</p>}
         <div class="actions">
-          <button type="button" onClick={onClose}>
+          <button type="button" autofocus onClick={stop}>
             {isDeleting ? 'Stop' : 'Cancel'}
           </button>
           <button type="submit" class="danger" disabled={seen === null || isDeleting}>
@@ -129,28 +158,26 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   );
 }
 
-/** Closes the sessions that own lock nodes (P12). Returns null if the znode has ended with them. */
-async function previewAfterClosing(path: string, owners: readonly number[], closing: Closing): Promise<DeletePreview | null> {
+/** Closes the sessions that own lock nodes (P12). */
+async function closeOwners(owners: readonly number[], closing: Closing): Promise<void> {
   const denied = new Error(
     'Nothing was deleted, because only a superuser can close the sessions that own these lock nodes. Stop their clients, start the console as a superuser, or force the deletion.',
   );
   if (owners.includes(0)) throw denied;
   try {
     await closeSessions(owners, closing);
-    return await readPreview(path);
   } catch (error) {
-    if (error instanceof CallError && error.reason === 'NONODE') return null;
     throw error instanceof CallError && error.reason === 'NOAUTH' ? denied : error;
   }
 }
 
-/** Reads the znode's stat, its number of descendants and a few of its children's names, with linearizable consistency. */
-async function readPreview(path: string): Promise<DeletePreview> {
+/** Reads the subtree with linearizable consistency. */
+async function readPreview(path: string, signal: AbortSignal): Promise<DeletePreview> {
   const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
-  const [{ count = '0' }, { children = [], stat = {} }, owners] = await Promise.all([
-    callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', request),
-    callInOrder<ChildrenPage>('GetChildren', { ...request, pageSize: namesShown }),
-    lockOwners(path),
+  const [{ count = '0' }, { children = [], stat = {} }, listing] = await Promise.all([
+    callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', request, signal),
+    callInOrder<ChildrenPage>('GetChildren', { ...request, pageSize: namesShown }, signal),
+    listSubtree(path, signal),
   ]);
-  return { stat, count: Number(count), names: [...children].sort(compareNames), owners };
+  return { stat, listing, count: Number(count), names: [...children].sort(compareNames), owners: lockOwnersIn(listing) };
 }

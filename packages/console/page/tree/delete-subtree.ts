@@ -1,79 +1,68 @@
-import { CallError } from '../calls';
+import { batchesOf } from '@grove/subtree';
+import { isLockName } from '@grove/lock-rules';
+import { call } from '../calls';
 import { callInOrder } from './in-order';
-import { childOf } from './paths';
-import type { ChildrenPage } from './znode';
+import { nameOf } from './paths';
+import { readLimits } from './transfer/connect-cluster';
+import { isEphemeral, type Stat } from './znode';
 
-/** Maximum number of children deleted in one write. */
-const childrenAtOnce = 500;
-/** Maximum number of attempts to delete a subtree. A limit is needed because other clients may keep creating znodes in the subtree. */
-const roundsMax = 5;
+/** An upper bound for the encoded size of one deletion, excluding its path. */
+const partBytes = 100;
 
-interface Deleted {
-  readonly deleted?: number;
-  readonly zxid?: string;
+/** The stats of a subtree's znodes, by path. The stat of an unreadable znode is null. */
+export type Listing = ReadonlyMap<string, Stat | null>;
+
+interface SubtreePage {
+  readonly nodes?: readonly { readonly path: string; readonly stat?: Stat }[];
+  readonly nextPageToken?: string;
 }
 
 interface MultiResponse {
-  readonly results?: readonly { readonly delete?: Deleted }[];
+  readonly results?: readonly { readonly delete?: { readonly deleted?: number } }[];
   readonly zxid?: string;
 }
 
-interface Deletion {
-  readonly signal: AbortSignal;
-  /** Called after each write with the number of znodes that the write deleted. */
-  readonly onDeleted: (count: number) => void;
+export async function listSubtree(root: string, signal: AbortSignal): Promise<Listing> {
+  const listing = new Map<string, Stat | null>();
+  let pageToken = '';
+  do {
+    const request = { path: root, withoutData: true, pageToken, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
+    const page = await call<SubtreePage>('GetSubtree', request, { signal });
+    for (const { path, stat } of page.nodes ?? []) listing.set(path, Number(stat?.czxid ?? 0) === 0 ? null : (stat ?? null));
+    pageToken = page.nextPageToken ?? '';
+  } while (pageToken !== '');
+  return listing;
+}
+
+/** Returns the sessions that own live lock nodes. The session of an unreadable lock node is given as 0. */
+export function lockOwnersIn(listing: Listing): number[] {
+  const locks = [...listing].filter(([path, stat]) => isLockName(nameOf(path)) && (stat === null || isEphemeral(stat)));
+  return [...new Set(locks.map(([, stat]) => Number(stat?.ownerSessionId ?? 0)))];
+}
+
+/** Returns the paths that were created, or whose data or ACL changed, between two listings. */
+export function changedPaths(before: Listing, after: Listing): string[] {
+  const stateOf = (stat: Stat | null | undefined): string => `${stat?.mzxid ?? 0} ${stat?.aversion ?? 0}`;
+  return [...after].filter(([path, stat]) => !before.has(path) || stateOf(before.get(path)) !== stateOf(stat)).map(([path]) => path);
 }
 
 /**
- * Deletes a znode and its descendants in one write, or in several writes if the subtree exceeds the cluster's limit on deletions per write.
- * A failure can leave the subtree partially deleted. A `version` of -1 matches any version.
+ * Deletes exactly the listed znodes, in one write if they fit. A write fails with BADVERSION, NOTEMPTY or NONODE if one of its znodes has
+ * changed since the listing; earlier writes remain. `signal` never aborts a write in flight, so `onDeleted` reports every deletion.
  */
-export async function deleteSubtree(path: string, deletion: Deletion, version = -1): Promise<void> {
-  const { signal, onDeleted } = deletion;
-  for (let round = 1; ; round += 1) {
-    try {
-      const { deleted = 1 } = await callInOrder<Deleted>('Delete', { path, version, subtree: true }, signal);
-      onDeleted(deleted);
-      return;
-    } catch (error) {
-      if (!isOneOf(error, 'BADARGUMENTS') || round > roundsMax || !(await deleteChildren(path, deletion))) throw error;
-    }
+export async function deleteListed(listing: Listing, signal: AbortSignal, onDeleted: (count: number) => void): Promise<void> {
+  const { maxMultiParts, maxFrameBytes } = await readLimits(signal);
+  const sizeOf = (path: string): number => Math.max(new TextEncoder().encode(path).length + partBytes, maxFrameBytes / maxMultiParts);
+  // In reverse order, every znode precedes its parent.
+  for (const paths of batchesOf([...listing.keys()].sort().reverse(), sizeOf, maxFrameBytes)) {
+    signal.throwIfAborted();
+    const parts = paths.map((path) => {
+      const stat = listing.get(path) ?? null;
+      return {
+        delete: { path, ...(stat === null ? { subtree: true } : { expectedMzxid: stat.mzxid, expectedAversion: stat.aversion ?? 0 }) },
+      };
+    });
+    const { results = [] } = await callInOrder<MultiResponse>('Multi', { parts });
+    onDeleted(results.reduce((sum, result) => sum + (result.delete?.deleted ?? 1), 0));
   }
-}
-
-/** Deletes the children of a znode and their descendants. Returns true if the znode had any children. */
-async function deleteChildren(parent: string, deletion: Deletion): Promise<boolean> {
-  for (let hadAny = false; ; hadAny = true) {
-    const page = { path: parent, pageSize: childrenAtOnce };
-    const { children = [] } = await callInOrder<ChildrenPage>('GetChildren', page, deletion.signal);
-    if (children.length === 0) return hadAny;
-    await deleteAll(
-      children.map((name) => childOf(parent, name)),
-      deletion,
-    );
-  }
-}
-
-/** Deletes the subtrees in as few writes as possible. Splits the batch in half if it is too large or one of its znodes no longer exists. */
-async function deleteAll(paths: readonly string[], deletion: Deletion): Promise<void> {
-  const [only = ''] = paths;
-  try {
-    if (paths.length === 1) {
-      await deleteSubtree(only, deletion);
-      return;
-    }
-    const parts = paths.map((path) => ({ delete: { path, subtree: true } }));
-    const { results = [] } = await callInOrder<MultiResponse>('Multi', { parts }, deletion.signal);
-    deletion.onDeleted(results.reduce((sum, result) => sum + (result.delete?.deleted ?? 1), 0));
-  } catch (error) {
-    if (paths.length === 1 && isOneOf(error, 'NONODE')) return;
-    if (paths.length === 1 || !isOneOf(error, 'BADARGUMENTS', 'NONODE')) throw error;
-    const half = paths.length >>> 1;
-    await deleteAll(paths.slice(0, half), deletion);
-    await deleteAll(paths.slice(half), deletion);
-  }
-}
-
-function isOneOf(error: unknown, ...reasons: readonly string[]): boolean {
-  return error instanceof CallError && reasons.includes(error.reason);
 }

@@ -50,7 +50,7 @@ export function TreeView({ subpath }: { readonly subpath: string }) {
         <ErrorNote error={failure} />
         {search === '' ? <TreeList selected={subpath} /> : <SearchResults text={search} onChosen={() => setSearch('')} />}
       </section>
-      <section class="znode-side" aria-label="Znode">
+      <section class="znode-side" aria-label="Znode" tabIndex={-1}>
         <ZnodeView key={subpath === '' ? '/' : subpath} path={subpath === '' ? '/' : subpath} />
       </section>
     </div>

@@ -26,7 +26,8 @@ interface Feedback {
 export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Element {
   const [base, setBase] = useState(stored);
   const [hasConflict, setConflict] = useState(false);
-  const [drafts, setDrafts] = useState<readonly EntryDraft[]>(() => (stored.acl ?? []).map(entryDraftOf));
+  const [initial] = useState<readonly EntryDraft[]>(() => (stored.acl ?? []).map(entryDraftOf));
+  const [drafts, setDrafts] = useState(initial);
   const [feedback, setFeedback] = useState<Feedback>({});
   const [isSaving, setSaving] = useState(false);
   const nextKey = useRef(drafts.length);
@@ -64,7 +65,7 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
   const add = (): void => change([...drafts, { key: nextKey.current++, scheme: 'user', id: '', password: '', rights: permissions.Read }]);
 
   return (
-    <Dialog title={`ACL of ${path}`} onClose={onClose} isWide>
+    <Dialog title={`ACL of ${path}`} onClose={onClose} isWide isEdited={drafts !== initial} isBusy={isSaving}>
       <form
         class="stack"
         onSubmit={(event) => {
@@ -72,21 +73,23 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
           if (!isSaving) void save(false);
         }}
       >
-        {drafts.map((draft, index) => (
-          <EntryFields
-            key={draft.key}
-            draft={draft}
-            position={index + 1}
-            message={feedback.messages?.[index] ?? null}
-            onChange={(part) => change(drafts.with(index, { ...draft, ...part }))}
-            onRemove={() => change(drafts.toSpliced(index, 1))}
-          />
-        ))}
-        <div>
-          <button type="button" onClick={add}>
-            Add entry
-          </button>
-        </div>
+        <fieldset class="stack plain" inert={isSaving}>
+          {drafts.map((draft, index) => (
+            <EntryFields
+              key={draft.key}
+              draft={draft}
+              position={index + 1}
+              message={feedback.messages?.[index] ?? null}
+              onChange={(part) => change(drafts.with(index, { ...draft, ...part }))}
+              onRemove={() => change(drafts.toSpliced(index, 1))}
+            />
+          ))}
+          <div>
+            <button type="button" onClick={add}>
+              Add entry
+            </button>
+          </div>
+        </fieldset>
         {hasConflict && (
           <section class="warning" role="alert">
             Another client changed this ACL or recreated the znode, so your changes were not saved. The ACL is now:
@@ -96,7 +99,7 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
         {feedback.lockout !== undefined && <LockoutWarning lockout={feedback.lockout} onAccept={() => !isSaving && void save(true)} />}
         <ErrorNote error={feedback.error} />
         <div class="actions">
-          <button type="button" onClick={onClose}>
+          <button type="button" disabled={isSaving} onClick={onClose}>
             Cancel
           </button>
           <button type="submit" class={hasConflict ? 'danger' : 'main'} disabled={isSaving || feedback.lockout !== undefined}>

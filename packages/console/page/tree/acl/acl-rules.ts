@@ -25,6 +25,9 @@ export function validateEntry(entry: Acl, stored: readonly Acl[]): string | null
   if (id === '' && scheme !== 'auth') return 'Enter an ID.';
   if (scheme === 'digest' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(id))
     return 'Enter a user name and a password, or an ID of the form USER:HASH with a base64-encoded SHA-1 hash.';
+  const hash = id.slice(id.indexOf(':'));
+  if (scheme === 'digest' && stored.some(({ identity }) => identity?.scheme === scheme && identity.id?.endsWith(hash) === true))
+    return 'This hash belongs to another user name, so the entry would match nobody. Enter the password.';
   return scheme === 'x509' ? subjectMistake(id) : null;
 }
 

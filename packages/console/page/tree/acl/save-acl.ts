@@ -1,7 +1,7 @@
 import { CallError } from '../../calls';
 import { callInOrder } from '../in-order';
 import type { Acl, Stat } from '../znode';
-import { grantedBy, keyOf, permissions, type Identity } from './acl-rules';
+import { grantedBy, isSameAcl, keyOf, permissions, type Identity } from './acl-rules';
 
 /** The response of GetAcl. */
 export interface StoredAcl {
@@ -17,15 +17,16 @@ export type SaveResult =
 
 /** Replaces an ACL, unless it changed or the znode was recreated since `base` was read. */
 export async function saveAcl(path: string, acl: readonly Acl[], base: StoredAcl): Promise<SaveResult> {
-  const read = (): Promise<StoredAcl> => callInOrder('GetAcl', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
   const { aversion = 0, czxid } = base.stat ?? {};
-  const current = await read();
-  if (current.stat?.czxid !== czxid) return { kind: 'conflict', current };
   try {
-    await callInOrder('SetAcl', { path, acl, aversion });
+    await callInOrder('SetAcl', { path, acl, aversion, expectedCzxid: czxid });
     return { kind: 'saved' };
   } catch (error) {
-    if (error instanceof CallError && error.reason === 'BADVERSION') return { kind: 'conflict', current: await read() };
+    if (error instanceof CallError && error.reason === 'BADVERSION') {
+      const current = await callInOrder<StoredAcl>('GetAcl', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
+      // The change can be an earlier attempt whose response was lost.
+      return isSameAcl(current.acl ?? [], acl) ? { kind: 'saved' } : { kind: 'conflict', current };
+    }
     if (!(error instanceof CallError && error.reason === 'INVALIDACL')) throw error;
     const stored = new Set(base.acl?.map(keyOf));
     const messages: (string | null)[] = [];

@@ -23,15 +23,15 @@ test('an export is read back with every property', async () => {
     { ...plain, path: '/a\\b', isEmptyFile: true, acl: [{ rights: 17, identity: { scheme: 'x509', id: 'CN=a, O=b' } }] },
     ...[1, 2, 3, 4, 5].map((depth) => ({ ...plain, path: long.repeat(depth), children: Number(depth < 5), data: utf8('a') })),
   ];
-  expect((await read(await writeArchive('app', records))).records).toEqual(records);
+  expect(await read(await writeArchive('my_app', '/a/my.app', records))).toMatchObject({ records, source: '/a/my.app' });
 });
 
 test.each([
   ['without directory entries', { 'a/b': '1', c: '2' }],
   ['with an enclosing directory', { 'top/': '', 'top/a/b': '1', 'top/c': '2' }],
   ['with a leading dot', { './': '', './a/b': '1', './c': '2' }],
-  ['from Windows', { 'top\\a\\b': '1', 'top\\c': '2', 'top\\Thumbs.db': '' }],
-  ['from macOS', { 'top/a/b': '1', 'top/c': '2', 'top/.DS_Store': '', '__MACOSX/top/._c': '' }],
+  ['from Windows', { 'top\\a\\b': '1', 'top\\c': '2', 'top\\Thumbs.db': Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0) }],
+  ['from macOS', { 'top/a/b': '1', 'top/c': '2', 'top/.DS_Store': '\0\0\0\x01Bud1', '__MACOSX/top/._c': '' }],
 ])('reads a zip file %s', async (_, files) => {
   const { records } = await read(zipOf(files));
   expect(records.map(({ path, data }) => [path, data])).toEqual([
@@ -43,12 +43,13 @@ test.each([
 });
 
 test('keeps a single directory on request', async () => {
-  const { records } = await read(withMetadata('{"kind": "container"}'), false);
-  expect(records.map(({ path, lifetime }) => [path, lifetime?.kind])).toEqual([
-    ['', undefined],
-    ['/app', undefined],
-    ['/app/a', 'container'],
-  ]);
+  const { records } = await read(zipOf({ 'app/a': '1' }), false);
+  expect(records.map(({ path }) => path)).toEqual(['', '/app', '/app/a']);
+});
+
+test('keeps files that only have the name of an operating system file', async () => {
+  const { records } = await read(zipOf({ '.DS_Store': 'a', '._b': '', 'desktop.ini': 'c' }));
+  expect(records.map(({ path }) => path).sort()).toEqual(['', '/.DS_Store', '/._b', '/desktop.ini']);
 });
 
 test.each(['utf8', 'utf16le'] as const)(

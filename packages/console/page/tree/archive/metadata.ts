@@ -1,5 +1,6 @@
 import type { Lifetime } from '@grove/subtree';
 import type { Acl } from '@grove/wire';
+import { pathProblem } from '../transfer/check-path';
 import type { ZnodeRecord } from '../transfer/znode-record';
 
 /** The metadata file of an export. It lies next to the exported directory, where `grove import` does not see it. */
@@ -16,8 +17,15 @@ export interface ZnodeMetadata extends Pick<ZnodeRecord, 'acl' | 'counter'> {
   readonly noData: boolean;
 }
 
+export interface Metadata {
+  /** The path that was exported. The directory's name is not enough, because it avoids characters that file systems reject. */
+  readonly root: string | undefined;
+  /** By record path. */
+  readonly znodes: ReadonlyMap<string, ZnodeMetadata>;
+}
+
 /** Returns JSON with one line per znode. Default values are omitted. */
-export function formatMetadata(records: readonly ZnodeRecord[]): string {
+export function formatMetadata(root: string, records: readonly ZnodeRecord[]): string {
   const lines = records.map(({ path, data, lifetime, acl, counter: nextSequence = 0 }) => {
     const fields = {
       ...(lifetime?.kind !== 'persistent' && { kind: lifetime?.kind }),
@@ -28,22 +36,25 @@ export function formatMetadata(records: readonly ZnodeRecord[]): string {
     };
     return `    ${JSON.stringify(path || '/')}: ${JSON.stringify(fields)}`;
   });
-  return `{\n  "version": ${formatVersion},\n  "znodes": {\n${lines.join(',\n')}\n  }\n}\n`;
+  return `{\n  "version": ${formatVersion},\n  "root": ${JSON.stringify(root)},\n  "znodes": {\n${lines.join(',\n')}\n  }\n}\n`;
 }
 
-/** Returns the metadata by record path. Unknown fields and wrong types are errors. */
-export function parseMetadata(text: string, file: string): ReadonlyMap<string, ZnodeMetadata> {
+/** Unknown fields and wrong types are errors. */
+export function parseMetadata(text: string, file: string): Metadata {
   let location = file;
   try {
-    const { version, znodes } = fieldsOf(JSON.parse(text), ['version', 'znodes']);
+    const { version, root, znodes } = fieldsOf(JSON.parse(text), ['version', 'root', 'znodes']);
     if (version !== formatVersion) throw new Error(`"version" must be ${formatVersion}; a higher version requires a newer grove`);
-    return new Map(
+    if (root !== undefined && (typeof root !== 'string' || (root !== '/' && pathProblem(root) !== null)))
+      throw new Error('"root" must be a znode path');
+    const entries = new Map(
       Object.entries(fieldsOf(znodes)).map(([path, value]) => {
         location = `The entry "${path}" in ${file}`;
         if (!path.startsWith('/')) throw new Error('the path must start with /');
         return [path === '/' ? '' : path, parseZnode(value)];
       }),
     );
+    return { root, znodes: entries };
   } catch (cause) {
     throw new Error(`${location} is invalid: ${cause instanceof Error ? cause.message : String(cause)}.`, { cause });
   }

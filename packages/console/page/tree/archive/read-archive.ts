@@ -1,47 +1,53 @@
 import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { toHex } from '../bytes';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';
 import { pathProblem } from '../transfer/check-path';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
 import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';
-import { metadataSuffix, parseMetadata, type ZnodeMetadata } from './metadata';
+import { metadataSuffix, parseMetadata, type Metadata, type ZnodeMetadata } from './metadata';
 import { readZip, zipBytesMax, type ZipEntry } from './zip-entries';
 
 export interface Archive {
   /** Parents precede their children. */
   readonly records: readonly ZnodeRecord[];
   readonly notices: readonly Notice[];
+  /** For an export of the console, the path that was exported. Otherwise `/`. */
+  readonly source: string;
 }
 
 /** Files by location, such as `/a/b`. The content of a directory is null. */
 type Files = ReadonlyMap<string, Uint8Array | null>;
 
-/** Files that macOS and Windows add to directories and zip files. */
-const systemFile = /^\/__MACOSX(\/|$)|\/(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
+/** The files that macOS and Windows add to directories. A znode can have such a name too, so the content must also match. */
+const systemFiles: readonly (readonly [location: RegExp, content: RegExp])[] = [
+  [/\/\.DS_Store$/, /^00000001427564/],
+  [/\/\._[^/]*$/, /^00051607/],
+  [/\/Thumbs\.db$/, /^d0cf11e0/],
+  [/\/desktop\.ini$/, /^(fffe|(0d0a)?5b2e5368656c6c)/],
+];
+const signatureBytes = 16;
 const pathLengthMax = 16_384;
 /** The number of unexpected files that an error names. */
 const namesListed = 3;
 
 /**
  * Reads a zip file of a directory, by the rules of `grove import`, and applies the metadata if it is an export of the console. If `unwraps`
- * is true and the file contains a single directory, that directory is the root.
+ * is true and the file contains a single directory, that directory is the root. The directory of an export is always the root.
  */
 export async function readArchive(file: File, unwraps: boolean): Promise<Archive> {
   checkLimits(file.name, 0, file.size > zipBytesMax ? Infinity : 0);
   const entries = await readZip(new Uint8Array(await file.arrayBuffer()), file.name);
   const files = filesOf(entries.filter(({ isLink }) => !isLink));
   const { directory, metadata } = findContent(files);
-  const root = unwraps ? directory : '';
-  const prefix = directory.slice(root.length);
-  const skipped = entries.filter(({ isLink }) => isLink).map(({ name }) => name);
+  const root = unwraps || metadata !== null ? directory : '';
+  const skipped: string[] = [];
   const contents = new Map<string, Uint8Array | null>();
-  const metadataOf = (path: string): ZnodeMetadata | undefined =>
-    path.startsWith(prefix) ? metadata?.get(path.slice(prefix.length)) : undefined;
+  const metadataOf = (path: string): ZnodeMetadata | undefined => metadata?.znodes.get(path);
   for (const [location, content] of files) {
-    if (metadata !== null && location === directory + metadataSuffix) continue;
     if (location.endsWith(pathFileSuffix) && isAlias(location.slice(location.lastIndexOf('/') + 1, -pathFileSuffix.length))) continue;
     const isInside = location.startsWith(`${root}/`);
-    if (systemFile.test(location) && !(isInside && metadataOf(location.slice(root.length)) !== undefined)) {
+    if (isSystemFile(location, content) && !(isInside && metadataOf(location.slice(root.length)) !== undefined)) {
       if (content !== null) skipped.push(location.slice(1));
     } else if (isInside) {
       const isDirectoryData = content !== null && location.endsWith(`/${dataFile}`);
@@ -59,14 +65,21 @@ export async function readArchive(file: File, unwraps: boolean): Promise<Archive
     .sort(compareNames)
     .map((path) => recordOf(path, contents.get(path) ?? null, children.get(path) ?? 0, metadataOf(path)));
   const notices: Notice[] = [
-    { text: 'Symbolic links and operating system files are skipped', paths: skipped },
+    { text: 'Operating system files are skipped', paths: skipped },
+    { text: 'Symbolic links are skipped', paths: entries.filter(({ isLink }) => isLink).map(({ name }) => name), isOmission: true },
     {
       text: 'Listed in the metadata, but missing from the directory',
-      paths: [...(metadata?.keys() ?? [])].filter((path) => !contents.has(prefix + path)),
-      isWarning: true,
+      paths: [...(metadata?.znodes.keys() ?? [])].filter((path) => !contents.has(path)),
+      isOmission: true,
     },
   ];
-  return { records, notices };
+  return { records, notices, source: metadata === null ? '/' : (metadata.root ?? directory.slice(directory.lastIndexOf('/'))) };
+}
+
+function isSystemFile(location: string, content: Uint8Array | null): boolean {
+  if (/^\/__MACOSX(\/|$)/.test(location)) return true;
+  const signature = systemFiles.find(([name]) => name.test(location))?.[1];
+  return signature?.test(toHex(content?.slice(0, signatureBytes) ?? new Uint8Array()).replace(/\s/g, '')) === true;
 }
 
 function recordOf(path: string, content: Uint8Array | null, children: number, metadata: ZnodeMetadata | undefined): ZnodeRecord {
@@ -93,8 +106,8 @@ function filesOf(entries: readonly ZipEntry[]): Files {
 }
 
 /** Finds the directory that holds the content. An export that was extracted and zipped again may be wrapped in one more directory. */
-function findContent(files: Files): { readonly directory: string; readonly metadata: ReadonlyMap<string, ZnodeMetadata> | null } {
-  const locations = [...files.keys()].filter((location) => !systemFile.test(location));
+function findContent(files: Files): { readonly directory: string; readonly metadata: Metadata | null } {
+  const locations = [...files.keys()].filter((location) => !isSystemFile(location, files.get(location) ?? null));
   const childrenOf = (parent: string): string[] => [
     ...new Set(
       locations

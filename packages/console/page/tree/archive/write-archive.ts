@@ -10,8 +10,11 @@ const DIRECTORY_MODE = 0o40755;
 /** Smaller files are stored uncompressed, which is much faster for many small znodes. */
 const compressedBytesMin = 256;
 
-/** Returns a zip file with the directory `name`, in the layout of `grove export`, and the metadata file. Parents must precede children. */
-export async function writeArchive(name: string, records: readonly ZnodeRecord[]): Promise<Bytes> {
+/**
+ * Returns a zip file with the directory `name`, in the layout of `grove export`, and the metadata file of the subtree at `root`. Parents
+ * must precede children.
+ */
+export async function writeArchive(name: string, root: string, records: readonly ZnodeRecord[]): Promise<Bytes> {
   const entries: Zippable = {};
   const add = (location: string, content: Uint8Array, mode = FILE_MODE): void => {
     entries[name + location] = [content, { os: UNIX, attrs: mode << 16, level: content.length < compressedBytesMin ? 0 : 3 }];
@@ -30,6 +33,6 @@ export async function writeArchive(name: string, records: readonly ZnodeRecord[]
     }
   }
   for (const [location, path] of layout.pathFiles) add(location, new TextEncoder().encode(path));
-  add(metadataSuffix, new TextEncoder().encode(formatMetadata(records)));
+  add(metadataSuffix, new TextEncoder().encode(formatMetadata(root, records)));
   return zipSync(entries);
 }

@@ -29,7 +29,7 @@ export function DraftForm({ name, draft, isSaving, onChange, onSave, onCancel, c
     else save.current?.focus();
   };
   // Escape never discards changes. It moves the focus to the Cancel button instead.
-  const leave = (): void => (isUnedited(draft) ? onCancel() : cancel.current?.focus());
+  const leave = (): void => (isUnedited(draft) && !isSaving ? onCancel() : cancel.current?.focus());
   const notes = encodingNotesOf(draft);
   return (
     <form
@@ -56,9 +56,9 @@ export function DraftForm({ name, draft, isSaving, onChange, onSave, onCancel, c
       {children}
       <div class="actions">
         <button type="submit" class={isOverride ? 'danger' : 'main'} disabled={isSaving} ref={save}>
-          {isOverride ? 'Save anyway' : 'Save'}
+          {isSaving ? 'Saving …' : isOverride ? 'Save anyway' : 'Save'}
         </button>
-        <button type="button" onClick={onCancel} ref={cancel}>
+        <button type="button" disabled={isSaving} onClick={onCancel} ref={cancel}>
           Cancel
         </button>
       </div>

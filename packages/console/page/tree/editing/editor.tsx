@@ -11,6 +11,11 @@ import type { Znode } from '../znode';
 import { bytesOf, draftOf, isUnedited } from './draft';
 import { DraftForm } from './draft-form';
 
+interface SaveResponse {
+  readonly results: readonly [check: unknown, { readonly setData: Znode }];
+  readonly zxid?: string;
+}
+
 /**
  * Editor for a znode's data. Saving succeeds only if no other client has written the data since editing began. On a conflict, the user sees
  * both versions and chooses one. Saving without an edit writes nothing.
@@ -21,6 +26,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
   const [other, setOther] = useState<Znode | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [isSaving, setSaving] = useState(false);
+  const [hasLaterInput, setLaterInput] = useState(false);
 
   useEffect(() => {
     if (edited !== null) return;
@@ -38,8 +44,18 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     onClose();
   };
 
-  const save = async ({ version, mzxid }: EditBase): Promise<void> => {
+  /** Closes the editor, unless the user has typed during the save. That text remains as an edit of the saved data. */
+  const saved = (znode: Znode): void => {
+    const latest = unsaved.get(path) ?? edited;
+    if (latest.text === edited.text && latest.savesOneLine === edited.savesOneLine) return close();
+    setOther(null);
+    setLaterInput(true);
+    change({ ...latest, ...editBaseOf(znode) });
+  };
+
+  const save = async ({ version, mzxid, czxid }: EditBase): Promise<void> => {
     setSaving(true);
+    setLaterInput(false);
     setError(null);
     try {
       const bytes = await bytesOf(edited);
@@ -48,15 +64,16 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       const newest = await readNewest(path);
       if (editBaseOf(newest).mzxid !== mzxid) {
         // If the znode already holds the data being saved, there is no conflict. This happens if an earlier save attempt was applied.
-        if ((newest.data ?? '') === data) close();
+        if ((newest.data ?? '') === data) saved(newest);
         else setOther(newest);
         setSaving(false);
         return;
       }
       // Preserve the difference between null data and empty data.
       const noData = bytes.length === 0 && newest.noData === true;
-      await callInOrder('SetData', { path, data, version, ...(noData && { noData }) });
-      close();
+      const parts = [{ check: { path, expectedCzxid: czxid } }, { setData: { path, data, version, ...(noData && { noData }) } }];
+      const { results } = await callInOrder<SaveResponse>('Multi', { parts });
+      saved(results[1].setData);
     } catch (failure) {
       if (failure instanceof CallError && failure.reason === 'BADVERSION') {
         setOther(await readNewest(path).catch((error: unknown) => (setError(error), null)));
@@ -91,7 +108,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
         </div>
         <ErrorNote error={error} />
         <div class="actions">
-          <button type="button" onClick={close}>
+          <button type="button" disabled={isSaving} onClick={close}>
             Keep theirs
           </button>
           <button type="button" class="danger" disabled={isSaving} onClick={() => void save(editBaseOf(other))}>
@@ -99,6 +116,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
           </button>
           <button
             type="button"
+            disabled={isSaving}
             onClick={() => {
               change({ ...edited, ...editBaseOf(other) });
               setOther(null);
@@ -111,7 +129,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     );
   }
 
-  const isLate = editBaseOf(current).mzxid !== edited.mzxid;
+  const isLate = !isSaving && Number(editBaseOf(current).mzxid) > Number(edited.mzxid);
   return (
     <DraftForm
       name={nameOf(path)}
@@ -122,6 +140,11 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       onCancel={close}
     >
       {isLate && <p class="warning">This znode changed after you started editing. Saving will show both versions.</p>}
+      {hasLaterInput && !isSaving && (
+        <p class="warning" role="status">
+          Saved, except for what you typed during the save.
+        </p>
+      )}
       <ErrorNote error={error} />
     </DraftForm>
   );

@@ -2,7 +2,7 @@ import { ErrorCode, SubtreeError, Transfer, type Cluster } from '@grove/subtree'
 import { CallError } from '../../calls';
 import { countText } from '../../count-text';
 import { formatCount } from '../../human';
-import type { Notice } from './notice';
+import { omissionsIn, type Notice } from './notice';
 import type { Preview } from './previews';
 import { shownError, type Task } from './task';
 
@@ -40,17 +40,21 @@ export async function applyPreview(verb: string, cluster: Cluster, preview: Prev
     ].map((notice) => ({ ...notice, isWarning: true }));
     if (kept.length + stale.length > 0)
       return { isComplete: false, summary: `${moved ?? ''} changed during the move to ${destination}.`, notices };
+    if (lowCounters.length > 0)
+      return { isComplete: false, summary: `All znodes were written to ${destination}, but not all sequence counters.`, notices };
     const count = (action: string): number => steps.filter((step) => step.action === action).length;
     const [created, overwritten, unchanged] = [count('create'), count('overwrite'), count('unchanged') + count('complete')].map(
       formatCount,
     );
     const details =
       steps[0]?.action === 'create' ? '' : `: ${created ?? ''} created, ${overwritten ?? ''} overwritten, ${unchanged ?? ''} unchanged`;
-    return { isComplete: true, summary: `${verb} ${countText(steps.length, 'znode')} to ${destination}${details}.`, notices };
+    const isComplete = omissionsIn(preview.notices).length === 0;
+    const summary = `${verb} ${countText(steps.length, 'znode')} to ${destination}${details}.`;
+    return { isComplete, summary: isComplete ? summary : `${summary} The result may be incomplete.`, notices };
   } catch (error) {
     const isStop = task.signal.aborted && (error === task.signal.reason || (error instanceof CallError && error.code === 'canceled'));
     const isConflict = error instanceof SubtreeError && conflictCodes.includes(error.code);
-    const isUnknown = error instanceof CallError && ['OUTCOMEUNKNOWN', 'CONNECTIONLOSS', 'OPERATIONTIMEOUT'].includes(error.reason);
+    const isUnknown = error instanceof CallError && error.reason === 'OUTCOMEUNKNOWN';
     const cause = isStop ? 'Stopped.' : isConflict ? 'Another client changed the source or the destination.' : 'Failed.';
     return {
       isComplete: false,

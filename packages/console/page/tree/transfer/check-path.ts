@@ -1,6 +1,6 @@
 import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
-import { isWithin } from '@grove/wire/dist/client/znode-path';
-import { isReserved, nameOf } from '../paths';
+import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
+import { childOf, isReserved, nameOf } from '../paths';
 
 /** Returns the reason why a path other than the root is invalid, or null. */
 export function pathProblem(path: string): string | null {
@@ -11,7 +11,7 @@ export function pathProblem(path: string): string | null {
 }
 
 /** Returns the path, or throws if znodes cannot be written there. */
-export function checkDestination(path: string): string {
+function checkDestination(path: string): string {
   const problem = path === '/' ? null : pathProblem(path);
   if (problem !== null) throw new Error(`The destination is not a valid path: ${problem}.`);
   if (isReserved(path)) throw new Error(`${path} is reserved by Grove. Choose a path outside /zookeeper.`);
@@ -25,4 +25,14 @@ export function copyDestinationOf(source: string, typed: string): string {
   if (isWithin(source, destination))
     throw new Error(`${destination} contains ${source}. Enter the full new path, or end the destination with / to keep the name.`);
   return destination;
+}
+
+/**
+ * Resolves the destination of an import. `source` is the path that was exported, or `/` for a plain directory. A trailing slash keeps the
+ * name of the source, unless the destination already has that name and is not the parent of the source.
+ */
+export function importDestinationOf(source: string, typed: string): string {
+  const path = checkDestination(typed.replace(/(.)\/$/, '$1'));
+  if (source === '/' || !typed.endsWith('/') || (nameOf(path) === nameOf(source) && path !== parentOf(source))) return path;
+  return checkDestination(childOf(path, nameOf(source)));
 }

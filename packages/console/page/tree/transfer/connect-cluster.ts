@@ -31,14 +31,19 @@ const answeredErrors = ['NONODE', 'NODEEXISTS', 'BADVERSION', 'NOTEMPTY', 'NOCHI
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Lets the subtree package send requests as JSON. `signal` aborts only reads, because the outcome of an aborted write would be unknown. */
-export async function connectCluster(signal: AbortSignal, aclCache = new Map<string, readonly Acl[]>()): Promise<Cluster> {
+/** Returns the limits for the page's writes. */
+export async function readLimits(signal: AbortSignal): Promise<Limits> {
   const info = await call<Limits>('GetServerInfo', {}, { signal });
-  const limits = {
+  return {
     ...info,
     maxMultiParts: Math.min(info.maxMultiParts, multiPartsMax),
     maxFrameBytes: Math.min(info.maxFrameBytes / 2, frameBytesMax),
   };
+}
+
+/** Lets the subtree package send requests as JSON. `signal` aborts only reads, because the outcome of an aborted write would be unknown. */
+export async function connectCluster(signal: AbortSignal, aclCache = new Map<string, readonly Acl[]>()): Promise<Cluster> {
+  const limits = await readLimits(signal);
   const execute = async (request: Request): Promise<Answer> => {
     const { type, ...fields } = request;
     const isWrite = ['multi', 'put', 'setAcl', 'advanceSequence'].includes(type);

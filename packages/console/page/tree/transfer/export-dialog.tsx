@@ -6,7 +6,7 @@ import { countText } from '../../count-text';
 import { bytes } from '../../human';
 import { loadChunk } from '../../load-chunk';
 import { nameOf } from '../paths';
-import type { Notice } from './notice';
+import { omissionsIn, type Notice } from './notice';
 import { connectCluster } from './connect-cluster';
 import { readSubtree } from './previews';
 import type { Task } from './task';
@@ -29,13 +29,16 @@ export function ExportDialog({ path, onClose }: { readonly path: string; readonl
   const runner = useTask();
   const [hasAcls, setHasAcls] = useState(true);
   const [prepared, setPrepared] = useState<Prepared | null>(null);
+  const [acceptsOmissions, setAcceptsOmissions] = useState(false);
+  const hasOmissions = omissionsIn(prepared?.notices ?? []).length > 0;
   const action =
     prepared === null
       ? { label: 'Preview', run: () => runner.run(async (task) => setPrepared(await prepare(path, hasAcls, task))) }
-      : { label: 'Download', run: () => download(prepared) };
+      : { label: 'Download', isDisabled: hasOmissions && !acceptsOmissions, run: () => download(prepared) };
   const change = (checked: boolean): void => {
     setHasAcls(checked);
     setPrepared(null);
+    setAcceptsOmissions(false);
   };
   return (
     <TaskDialog
@@ -58,6 +61,11 @@ export function ExportDialog({ path, onClose }: { readonly path: string; readonl
             <strong>{prepared.name}.zip</strong> ({bytes(prepared.zip.size)}): {prepared.summary}
           </p>
           <Notices notices={prepared.notices} />
+          {hasOmissions && (
+            <Checkbox checked={acceptsOmissions} onChange={setAcceptsOmissions}>
+              Accept an incomplete result
+            </Checkbox>
+          )}
         </section>
       )}
     </TaskDialog>
@@ -75,7 +83,7 @@ async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prep
       .replace(/[^\w-]+/g, '_')
       .replace(/^[_-]+|_$/g, '')
       .slice(0, 64) || 'znodes';
-  const zip = new Blob([await writeArchive(name, records)], { type: 'application/zip' });
+  const zip = new Blob([await writeArchive(name, root, records)], { type: 'application/zip' });
   task.signal.throwIfAborted();
   const withDigest = (masked: boolean): string[] =>
     znodes
@@ -89,7 +97,7 @@ async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prep
     {
       text: 'These ACLs cannot be imported, because their password hashes are masked without the admin permission',
       paths: withDigest(true),
-      isWarning: true,
+      isOmission: true,
     },
   ];
   return {

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { loadChunk } from '../../load-chunk';
 import type { Archive } from '../archive/read-archive';
-import { checkDestination } from './check-path';
+import { importDestinationOf } from './check-path';
 import { DestinationField } from './destination-field';
 import { openAclNotice, previewWrites, type Preview } from './previews';
 import type { Task } from './task';
@@ -13,7 +13,7 @@ import { WriteDialog } from './write-dialog';
 /** Imports a zip file: an export of the console, or any directory that `grove import` accepts. */
 export function ImportDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }): JSX.Element {
   const [file, setFile] = useState<File | undefined>(undefined);
-  const [typed, setTyped] = useState(path);
+  const [typed, setTyped] = useState(path.replace(/\/?$/, '/'));
   const [keepsAcls, setKeepsAcls] = useState(true);
   const [unwraps, setUnwraps] = useState(true);
   /** The parsed file. It is kept so that the confirmation imports exactly what the preview showed. */
@@ -21,12 +21,12 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
 
   const makePreview = async (cluster: Cluster, task: Task): Promise<Preview> => {
     if (file === undefined) throw new Error('Choose a zip file.');
-    const destination = checkDestination(typed.replace(/(.)\/$/, '$1'));
     if (parsed.current?.file !== file || parsed.current.unwraps !== unwraps) {
       const { readArchive } = await loadChunk('the zip reader', import('../archive/read-archive'));
       parsed.current = { file, unwraps, archive: await readArchive(file, unwraps) };
     }
-    const { records: all, notices } = parsed.current.archive;
+    const { records: all, notices, source } = parsed.current.archive;
+    const destination = importDestinationOf(source, unwraps ? typed : typed.replace(/\/?$/, '/'));
     const counters = countersOfNames(all.map((record) => record.path));
     const znodes = all
       .map((record) => ({ counter: counters.get(record.path || '/') ?? 0, ...record }))
@@ -58,6 +58,7 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
         <input type="file" accept=".zip,application/zip" onChange={({ currentTarget }) => setFile(currentTarget.files?.[0])} />
       </label>
       <DestinationField value={typed} onChange={setTyped} />
+      <p class="faint note">If the path ends with /, an export keeps the name of its root.</p>
       <Checkbox checked={unwraps} onChange={setUnwraps}>
         If the file contains a single directory, import its contents
       </Checkbox>

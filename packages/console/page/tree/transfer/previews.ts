@@ -3,7 +3,7 @@ import type { Cluster, Source, Step, Znode } from '@grove/subtree';
 import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { callInOrder } from '../in-order';
 import { MAY_BE_INCOMPLETE, checkDenials, mayHideZnodes } from '../policy-restriction';
-import type { Notice } from './notice';
+import { omissionsIn, type Notice } from './notice';
 import type { Task } from './task';
 import { checkLimits, dataBytesOf } from './znode-record';
 
@@ -77,7 +77,9 @@ export function isCoveredBy(preview: Preview, confirmed: Preview): boolean {
     ]);
   const seen = new Set(effectsOf(confirmed));
   return (
-    (preview.moved === null || preview.steps.length === confirmed.steps.length) && effectsOf(preview).every((effect) => seen.has(effect))
+    omissionsIn(preview.notices).length <= omissionsIn(confirmed.notices).length &&
+    (preview.moved === null || preview.steps.length === confirmed.steps.length) &&
+    effectsOf(preview).every((effect) => seen.has(effect))
   );
 }
 
@@ -91,7 +93,7 @@ export async function readSubtree(cluster: Cluster, source: Source, task: Task):
     checkLimits(source.source, znodes.length, (dataBytes += dataBytesOf(batch)));
     task.report({ label: 'Reading znodes', done: znodes.length, total: 0 });
   }
-  const hidden = { text: MAY_BE_INCOMPLETE, isWarning: true };
+  const hidden = { text: MAY_BE_INCOMPLETE, isOmission: true };
   const isRestricted = await mayHideZnodes([source.source], task.signal);
   return { znodes, omissions: [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...(isRestricted ? [hidden] : [])] };
 }

@@ -15,21 +15,30 @@ export interface TaskDialogProps {
   /** The form's submit button, if it has one. */
   readonly action: { readonly label: string; readonly isDanger?: boolean; readonly isDisabled?: boolean; readonly run: () => void } | null;
   readonly closeLabel?: string;
+  readonly isEdited?: boolean;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 /** A dialog that shows the progress of a task. While the task runs, Escape stops it and leaves the dialog open for its report. */
-export function TaskDialog({ title, runner, action, closeLabel = 'Cancel', onClose, children }: TaskDialogProps): JSX.Element {
+export function TaskDialog({
+  title,
+  runner,
+  action,
+  closeLabel = 'Cancel',
+  isEdited = false,
+  onClose,
+  children,
+}: TaskDialogProps): JSX.Element {
   const { progress, error, stop } = runner;
   const isRunning = progress !== null;
   const close = useRef<HTMLButtonElement>(null);
   // A task disables the control that started it. The focus goes to Stop, so that a repeated Enter cannot confirm a preview unseen.
   useEffect(() => {
-    if (isRunning || document.activeElement === document.body) close.current?.focus();
+    if (isRunning || document.activeElement?.matches('dialog') === true) close.current?.focus();
   }, [isRunning, action?.label]);
   return (
-    <Dialog title={title} onClose={isRunning ? stop : onClose} isWide>
+    <Dialog title={title} onClose={onClose} isWide isEdited={isEdited} isBusy={isRunning} onStop={stop}>
       <form
         class="stack"
         onSubmit={(event) => {
@@ -73,7 +82,7 @@ export function TaskDialog({ title, runner, action, closeLabel = 'Cancel', onClo
 export function Notices({ notices }: { readonly notices: readonly Notice[] }): JSX.Element {
   return (
     <>
-      {notices.map(({ text, paths, isWarning = false }) => {
+      {notices.map(({ text, paths, isOmission = false, isWarning = isOmission }) => {
         const tone = isWarning ? 'warning' : '';
         if (paths === undefined)
           return (

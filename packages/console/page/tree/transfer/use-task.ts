@@ -11,22 +11,13 @@ export interface TaskRunner {
   readonly clearError: () => void;
 }
 
-/** Runs one task at a time, and stops it when the component unmounts. The browser asks before it closes the page during a task. */
+/** Runs one task at a time, and stops it when the component unmounts. */
 export function useTask(): TaskRunner {
   const [progress, setProgress] = useState<Progress | null>(null);
   const [error, setError] = useState<unknown>(null);
   const running = useRef<AbortController | null>(null);
   const stop = (): void => running.current?.abort();
-  useEffect(() => {
-    const confirmUnload = (event: Event): void => {
-      if (running.current !== null) event.preventDefault();
-    };
-    addEventListener('beforeunload', confirmUnload);
-    return () => {
-      removeEventListener('beforeunload', confirmUnload);
-      stop();
-    };
-  }, []);
+  useEffect(() => stop, []);
   const run = (work: (task: Task) => Promise<void>): void => {
     if (running.current !== null) return;
     running.current = new AbortController();

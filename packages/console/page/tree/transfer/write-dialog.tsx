@@ -8,7 +8,7 @@ import { bytes } from '../../human';
 import { go } from '../../route';
 import { PathText, UserText } from '../../user-text';
 import { applyPreview, type Report } from './apply-preview';
-import type { Notice } from './notice';
+import { omissionsIn, type Notice } from './notice';
 import { connectCluster } from './connect-cluster';
 import { isCoveredBy, type Preview } from './previews';
 import type { Task } from './task';
@@ -35,6 +35,8 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   const [acls] = useState(() => new Map<string, readonly Acl[]>());
   const [shown, setShown] = useState<{ readonly preview: Preview; readonly isRepeated: boolean } | null>(null);
   const [hasConsent, setConsent] = useState(false);
+  const [acceptsOmissions, setAcceptsOmissions] = useState(false);
+  const [initialInputs] = useState(inputs);
   const [report, setReport] = useState<Report | null>(null);
   useLayoutEffect(() => {
     setShown(null);
@@ -52,6 +54,7 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
     } else {
       setShown({ preview, isRepeated: shown !== null });
       setConsent(false);
+      setAcceptsOmissions(false);
     }
   };
 
@@ -76,14 +79,16 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
     );
   }
   const needsConsent = shown?.preview.needsConsent === true;
+  const hasOmissions = omissionsIn(shown?.preview.notices ?? []).length > 0;
+  const isEdited = inputs.some((input, at) => input !== initialInputs[at]);
   const action = {
     label: shown === null ? 'Preview' : `${verb} ${countText(shown.preview.steps.length, 'znode')}`,
     isDanger: needsConsent,
-    isDisabled: needsConsent && !hasConsent,
+    isDisabled: (needsConsent && !hasConsent) || (hasOmissions && !acceptsOmissions),
     run: () => runner.run(advance),
   };
   return (
-    <TaskDialog title={title} runner={runner} action={action} onClose={onClose}>
+    <TaskDialog title={title} runner={runner} action={action} isEdited={isEdited} onClose={onClose}>
       {children}
       {shown !== null && (
         <section class="stack preview" aria-label="Preview">
@@ -93,6 +98,11 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
             </p>
           )}
           <PreviewDetails preview={shown.preview} />
+          {hasOmissions && (
+            <Checkbox checked={acceptsOmissions} onChange={setAcceptsOmissions}>
+              Accept an incomplete result
+            </Checkbox>
+          )}
           {needsConsent && (
             <Checkbox checked={hasConsent} onChange={setConsent}>
               Write into the existing{' '}
@@ -113,7 +123,7 @@ function PreviewDetails({ preview }: { readonly preview: Preview }) {
   return useMemo(() => detailsOf(preview), [preview]);
 }
 
-function detailsOf({ steps, ancestors, moved, isAtomic, notices }: Preview): JSX.Element {
+function detailsOf({ destination, steps, ancestors, moved, isAtomic, notices }: Preview): JSX.Element {
   const pathsOf = (...actions: Step['action'][]): string[] =>
     steps.filter(({ action }) => actions.includes(action)).map(({ path }) => path);
   const changes: readonly Notice[] = [
@@ -126,8 +136,11 @@ function detailsOf({ steps, ancestors, moved, isAtomic, notices }: Preview): JSX
   return (
     <>
       <p role="status">
-        <strong>{countText(steps.length, 'znode')}</strong> with {bytes(dataBytesOf(steps.map(({ znode }) => znode)))} of data,{' '}
-        {isAtomic ? 'in one atomic write' : staged}.
+        <strong>{countText(steps.length, 'znode')}</strong> with {bytes(dataBytesOf(steps.map(({ znode }) => znode)))} of data to{' '}
+        <span class="path">
+          <PathText path={destination} />
+        </span>
+        , {isAtomic ? 'in one atomic write' : staged}.
       </p>
       <Notices notices={[...changes, ...notices]} />
     </>
