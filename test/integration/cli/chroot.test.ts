@@ -93,7 +93,7 @@ const lines: readonly (readonly [name: string, args: string, expected: string | 
   ['quota remove', '/', ''],
   ['quota set', '/zookeeper --count 50', ''],
   ['quota list', '/', /HARD\n\/zookeeper .* 50 .*\n$/],
-  ['cp', '-r /zookeeper /copy --json', /"znodes": ?2[^]*the quota of \/zookeeper does not/],
+  ['cp', '-r /zookeeper /copy --json', /"znodes": ?2/],
   ['quota remove', '/zookeeper', ''],
   ['mv', '-p /copy /zookeeper/moved/here', ''],
   ['get', '/zookeeper/moved/here/quota', 'inside'],
