@@ -51,7 +51,7 @@ describe('a default installation', () => {
     await startClientPod(namespace);
     await underLoad(namespace, { json: true }, async () => {
       const before = await namespace.revision();
-      await namespace.run('helm upgrade grove deploy/helm/grove --set tls.lifetimeMinutes=4 --wait');
+      await namespace.run('helm upgrade grove deploy/helm/grove --set tls.lifetimeMinutes=5 --wait');
       await namespace.waitFor("kubectl get secret grove-peer-tls --output json | grep -c 'days.*:0[.]00'", '1');
       const pem = await namespace.run("kubectl get secret grove-peer-tls --output 'jsonpath={.data.tls\\.crt}' | base64 --decode");
       await pause(Date.parse(new X509Certificate(pem).validTo) + 1_000 - Date.now());
