@@ -30,7 +30,9 @@ spec:
         - podSelector: {}
       ports:
         - port: 7410
+          protocol: TCP
         - port: 2181
+          protocol: TCP
     - from:
         - podSelector:
             matchLabels:
@@ -38,9 +40,11 @@ spec:
               app.kubernetes.io/instance: grove
       ports:
         - port: 7420
+          protocol: TCP
     - from:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: monitoring
       ports:
         - port: 7430
+          protocol: TCP

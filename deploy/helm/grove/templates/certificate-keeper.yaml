@@ -43,6 +43,8 @@ spec:
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
+                  # The default. Without it, a server-side apply would report a conflict.
+                  apiVersion: v1
                   fieldPath: metadata.namespace
             - name: NODE_EXTRA_CA_CERTS
               value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt

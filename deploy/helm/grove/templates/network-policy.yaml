@@ -14,6 +14,7 @@ spec:
       grove/tls: auto
       {{- end }}
   policyTypes: [Ingress]
+  # Kubernetes compares this list as a whole. Without the default protocol, every apply would report a change or a conflict.
   ingress:
     - from:
         # This installation's own backup and test pods.
@@ -29,9 +30,12 @@ spec:
         {{- end }}
       ports:
         - port: 7410
+          protocol: TCP
         - port: 2181
+          protocol: TCP
         {{- range omit (include "grove.zookeeperPorts" . | fromYaml) "zookeeper" }}
         - port: {{ . }}
+          protocol: TCP
         {{- end }}
     - from:
         - podSelector:
@@ -39,11 +43,13 @@ spec:
               {{- include "grove.selector" . | nindent 14 }}
       ports:
         - port: 7420
+          protocol: TCP
     {{- /* A rule with an empty `from` would allow all sources. */}}
     {{- with .Values.networkPolicy.scrapers }}
     - from:
         {{- toYaml . | nindent 8 }}
       ports:
         - port: 7430
+          protocol: TCP
     {{- end }}
 {{- end }}
