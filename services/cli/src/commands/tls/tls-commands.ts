@@ -48,7 +48,10 @@ export function addTlsCommands(parent: Command, toAction: ToAction): void {
         days,
       )
       .action(toAction(handler, 'local'));
-  tls.command('keep-secrets <plan...>', { hidden: true }).action(toAction(keepSecrets, 'local'));
+  tls
+    .command('keep-secrets <plan...>', { hidden: true })
+    .description('internal to the Helm chart: create and renew the certificates in its Secrets')
+    .action(toAction(keepSecrets, 'local'));
   const forHosts = (command: Command): Command =>
     command
       .option(
