@@ -29,6 +29,7 @@ test.each<[string, unknown[], string]>([
   ['delete', ['/a', { ifVersion: 7, version: undefined }], 'unknown option ifVersion'],
   ['setAcl', ['/a', [], { aclVersion: 7 }], 'unknown option aclVersion'],
   ['setData', ['/a', 'new', { version: NaN }], 'version must be'],
+  ['create', ['/a', 'new', { acl: [{ scheme: 'world', id: 'anyone', perms: 31 }] }], 'acl must be an array of entries'],
   ['setData', ['/a', 'new', { version: 2 ** 32 }], 'version must be'],
   ['delete', ['/a', 7], 'options must be an object'],
   ['setAcl', ['/a', [], 7], 'options must be an object'],

@@ -1,5 +1,5 @@
 import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber, isClusterId } from '@grove/wire';
-import type { MembershipChange, OperationType } from '@grove/wire';
+import type { Acl, MembershipChange, OperationType } from '@grove/wire';
 import { checkOptions, numberOf, oneOf, optionTypes } from './argument-checks';
 import type { OptionType, OptionTypes } from './argument-checks';
 import type { AbortOptions, CloseOptions, FreshnessOptions, ReadOptions, VersionOption } from './client-options';
@@ -16,6 +16,13 @@ const eventType = oneOf(...Object.keys(WatchEventTypeNumber));
 const types: OptionType = {
   expected: `an array in which each element is ${eventType.expected}`,
   accepts: (value) => Array.isArray(value) && value.every((type) => eventType.accepts(type)),
+};
+const acl: OptionType = {
+  expected: 'an array of entries such as { rights, identity: { scheme, id } }',
+  accepts: (value) =>
+    Array.isArray(value)
+      ? value.every((entry: Partial<Acl> | null) => entry?.rights !== undefined && 'identity' in entry)
+      : list.accepts(value),
 };
 const clusterId: OptionType = { expected: 'a UUID', accepts: (value) => typeof value === 'string' && isClusterId(value) };
 const count: OptionType = { expected: 'a non-negative 32-bit integer', accepts: (value) => int32.accepts(value) && numberOf(value) >= 0 };
@@ -64,11 +71,11 @@ export const createTypes: TypesOf<CreateOptions> = {
   sequential: flag,
   container: flag,
   ttlMs: number,
-  acl: list,
+  acl,
   parents: flag,
   signal,
 };
-export const updateTypes: TypesOf<UpdateOptions> = { acl: list, parents: flag, signal };
+export const updateTypes: TypesOf<UpdateOptions> = { acl, parents: flag, signal };
 export const putTypes: TypesOf<ClientPutOptions> = { ...updateTypes, expectedMzxid: mzxid };
 export const subtreeTypes: TypesOf<SubtreeOptions> = {
   pageSize: count,
@@ -159,7 +166,7 @@ const anyPart = { type: oneOf('create', 'delete', 'setData', 'check', 'checkNotE
 const dataPart = { ...anyPart, data: unchecked, noData: flag };
 /** The fields of each operation that has more than a path. */
 const fieldsOfPart: Readonly<Record<string, OptionTypes | undefined>> = {
-  create: { ...dataPart, kind: oneOf(...Object.keys(NodeKindNumber)), sequential: flag, ttlMs: number, acl: list, parents: flag },
+  create: { ...dataPart, kind: oneOf(...Object.keys(NodeKindNumber)), sequential: flag, ttlMs: number, acl, parents: flag },
   delete: { ...anyPart, version: int32, subtree: flag, expectedMzxid: mzxid },
   setData: { ...dataPart, version: int32 },
   check: { ...anyPart, version: int32 },

@@ -182,7 +182,8 @@ export class Bootstrap {
       return this.isPermitted
         ? 'a new cluster needs every replica in --members to run with that same list, and without --join'
         : NEEDS_INIT;
-    const joining = 'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add`';
+    const joining =
+      'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add` and `grove member move`';
     return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
 
