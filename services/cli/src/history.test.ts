@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
@@ -45,8 +46,8 @@ describe('log', () => {
     ['a final newline', set('a', 'a\n'), ['-a', '\\ No newline at end of file', '+a']],
     ['line endings', set('a\r\n', 'a\n'), ['-a\\r', '+a']],
     ['the same data', set('a', 'a'), ['(same data)']],
-    ['binary data', set('a', Uint8Array.of(0, 255)), ['-(text, 1 byte)', '+(binary data, 2 bytes)']],
-    ['gzip data', set('', gzipSync('')), ['-(empty data)', '+(gzip data, 20 bytes)']],
+    ['binary data', set('a', Uint8Array.of(0, 255)), ['-(text, 1 byte)', '+(binary data, 2 bytes, SHA-256 06eb7d6a)']],
+    ['gzip data', set('', gzipSync('')), ['-(empty data)', `+(gzip data, 20 bytes, SHA-256 ${hash('sha256', gzipSync('')).slice(0, 8)})`]],
     ['a deletion', { type: 'deleted', before: fakePastZnode('/a', 'x', { acl: readOnly }), after: null }, ['ACL: user:bob:r', '-x']],
     ['an ACL', { type: 'aclChanged', after: fakePastZnode('/a', '', { acl: readOnly }) }, ['-ACL: world:anyone:cdrwa', '+ACL: user:bob:r']],
   ])('describes %s', async (_name, fields, lines) => {

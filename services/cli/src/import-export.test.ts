@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { GroveClient } from '@grove/client';
 import { newCliFixture } from './run-grove.testkit';
@@ -104,31 +104,57 @@ describe('importing a checkout', () => {
     expect((await importing(...options, '--dry-run')).out).toMatch(/^dry run: 0 to create, 0 to update, 0 to delete\n/);
   });
 
-  test.each<[string, string[], string[], string]>([
-    ['an empty directory', ['/a'], [], '/app'],
-    ['an unmounted volume', ['/a'], ['lost+found/'], '/app'],
-    ['a mount point with a placeholder', ['/a', '/b'], ['.keep'], '/app'],
-    ['an unmounted subdirectory', ['/db/url'], ['a', 'b', 'db/'], '/app/db'],
-    ["another team's subtree", ['/team/config'], ['a', 'b', 'c'], '/app/team'],
-    ['an empty directory, if the target has only data', [''], [], '/app'],
-  ])('--delete refuses %s, unless that is accepted', async (_, znodes, names, directory) => {
+  test.each([[[]], [['lost+found']]])('a source with only the directories %j is an error, unless that is accepted', async (names) => {
+    for (const name of names) mkdirSync(join(grove.directory, name));
+    await client.create('/app/a', 'x');
+    for (const option of ['--force', '--delete', '--dry-run']) expect(await importing(option)).toMatchObject(failure('contains no files'));
+    expect(await importing('--delete', '--allow-empty')).toMatchObject(failure('1 value under /app and keep 0'));
+    expect(contentsOf('/app')).toEqual({ '/a': 'x' });
+    expect((await importing('--force', '--allow-empty')).code).toBe(0);
+  });
+
+  async function prepare(znodes: readonly string[], names: readonly string[]): Promise<void> {
     for (const path of znodes) await (path === '' ? client.setData('/app', 'x') : client.create(`/app${path}`, 'x', { parents: true }));
-    for (const name of names) {
-      if (name.endsWith('/')) mkdirSync(join(grove.directory, name));
-      else write({ [name]: 'new' });
-    }
+    for (const name of names) write({ [name]: 'new' });
+  }
+
+  test.each<[string, string[], string[], string]>([
+    ['a placeholder', ['/a'], ['.gitkeep'], '1 value under /app and keep 0'],
+    ['directories with placeholders', ['/a/x', '/b/x'], ['a/.gitkeep', 'b/.gitkeep'], '2 values under /app and keep 0'],
+    ['unrelated files', ['/billing', '/search'], ['a', 'b', 'c', 'd'], '2 values under /app and keep 0'],
+    ['the smaller part of the target', ['/a', '/b', '/c'], ['a'], '2 values under /app and keep 1'],
+    ['a file, if the target has only data', [''], ['a'], '1 value under /app and keep 0'],
+  ])('--delete refuses a source with only %s, unless that is accepted', async (_, znodes, names, cause) => {
+    await prepare(znodes, names);
     const before = contentsOf('');
-    expect(await importing('--delete')).toMatchObject(failure(`under ${directory}, where the source has`));
+    expect(await importing('--delete')).toMatchObject(failure(cause));
     expect(contentsOf('')).toEqual(before);
     expect((await importing('--delete', '--allow-bulk-delete')).code).toBe(0);
     expect(Object.values(contentsOf(''))).not.toContain('x');
   });
 
-  test("--delete follows a rename, but not in the cluster's root", async () => {
-    await client.create('/app/old', 'x');
-    write({ new: 'x' });
+  test.each<[string, string[], string[]]>([
+    ['one of three services', ['/a/url', '/b/url', '/c/url'], ['a/url', 'b/url']],
+    ["a directory's only file", ['/a', '/db/url'], ['a']],
+    ['a renamed file', ['/a', '/old'], ['a', 'new']],
+  ])('--delete removes %s', async (_, znodes, names) => {
+    await prepare(znodes, names);
     expect((await importing('--delete')).code).toBe(0);
-    expect(contentsOf('/app')).toEqual({ '/new': 'x' });
+    expect(Object.values(contentsOf('/app')).filter((data) => data !== '')).toEqual(names.map(() => 'new'));
+  });
+
+  test('export --force names the files that an import would bring back, and writes nothing', async () => {
+    await prepare(['/a', '/sub/b'], ['a', 'sub/b', 'sub/deleted', '.git/config']);
+    const exporting = ['export', '/app', grove.directory, '--force'];
+    expect(await grove.run(exporting)).toMatchObject(failure(`: ${join(grove.directory, 'sub/deleted')}. Nothing`));
+    expect(readFileSync(join(grove.directory, 'a'), 'utf8')).toBe('new');
+    rmSync(join(grove.directory, 'sub/deleted'));
+    expect((await grove.run(exporting)).code).toBe(0);
+    expect(readFileSync(join(grove.directory, 'a'), 'utf8')).toBe('x');
+  });
+
+  test("--delete removes no child of the cluster's root", async () => {
+    await client.create('/app/new', 'x');
     write({ 'app/new': 'x' });
     await client.create('/flag', 'on');
     expect(await grove.run(['import', grove.directory, '/', '--delete'])).toMatchObject(failure('which all clients share: /flag.'));

@@ -261,7 +261,7 @@ describe('import and export', () => {
     mkdirSync(target);
     writeFileSync(join(target, 'mine'), '');
     expect(await grove(['export', '/s', target])).toMatchObject({ code: 1, err: expect.stringContaining('is not empty') as string });
-    expect((await grove(['export', '--force', '/s', target])).code).toBe(0);
+    expect((await grove(['export', '--force', '--allow-partial', '/s', target])).code).toBe(0);
     expect(contents(target)).toEqual({ ...contents(source), mine: '' });
   });
 

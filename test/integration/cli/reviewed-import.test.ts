@@ -68,20 +68,34 @@ describe.each([
 
   test('changes nothing if a deletion is denied or a quota is exceeded, and succeeds after that is corrected', async () => {
     const before = await contents();
-    const importing = 'grove import conf /conf --delete --allow-bulk-delete --json';
+    const importing = 'grove import conf /conf --delete --allow-bulk-delete --skip-hidden --json';
     rmSync(join(directory, 'conf/kept/old'));
     await client.setAcl('/conf/kept', [{ rights: Right.read | Right.admin, identity: { scheme: 'world', id: 'anyone' } }]);
-    expect(await shell(importing)).toMatchObject(failure(/NOAUTH.*\/conf\/kept\/old.*nothing was changed/));
+    const commands = [importing, `${importing} --dry-run`];
+    for (const command of commands) expect(await shell(command)).toMatchObject(failure(/NOAUTH.*\/conf\/kept\/old.*nothing was changed/));
     await client.setAcl('/conf/kept', openAcl);
     await client.setQuota('/conf', { bytesHard: 4 * files - 1 });
-    expect(await shell(importing)).toMatchObject(failure(/QUOTAEXCEEDED.*nothing was changed/));
+    for (const command of commands)
+      expect(await shell(command)).toMatchObject(failure(/QUOTAEXCEEDED.*the import .* quota.*nothing was changed.*grove quota set/));
     expect(await contents()).toEqual(before);
     await client.removeQuota('/conf');
     const { atomic, undo } = JSON.parse((await shell(importing)).out) as { atomic: boolean; undo: string };
     expect([atomic, Object.keys(await contents()).length]).toEqual([files === 2, files + 2]);
+    expect(undo).toContain(' --skip-hidden');
     expect(await shell(undo)).toMatchObject({ code: 0 });
     expect(await contents()).toEqual(before);
   });
+});
+
+test('a dry run accepts a rename within a full quota, and a missing chroot', async () => {
+  await client.create('/conf/old', 'x', { parents: true });
+  await client.setQuota('/conf', { countHard: 2, bytesHard: 1 });
+  mkdirSync(join(directory, 'conf'));
+  writeFileSync(join(directory, 'conf/new'), 'x');
+  for (const options of ['/ --chroot /missing/root --dry-run', '/conf --delete --dry-run', '/conf --delete --allow-bulk-delete'])
+    expect(await shell(`grove import conf ${options}`)).toMatchObject({ code: 0, err: '' });
+  expect([await contents(), await client.exists('/missing')]).toEqual([{ '/conf/new': 'x' }, null]);
+  await client.removeQuota('/conf');
 });
 
 describe('the reviewed import of the guide', () => {

@@ -181,7 +181,7 @@ test('a quota or a sequence counter is left behind only on request', async () =>
   await client.advanceSequence('/unlimited', 1_000_000);
   await grove('create /low --acl world:anyone:cdrw');
   expect(await grove('cp -f /unlimited /low --acl world:anyone:cdrw')).toMatchObject(failure(1, 'may reuse earlier numbers'));
-  expect(await grove('cp -f /unlimited /low --acl world:anyone:cdrw --ignore-counters')).toEqual({ code: 0, out: '', err: '' });
+  expect(await grove('cp -f /unlimited /low --acl world:anyone:cdrw --allow-partial')).toEqual({ code: 0, out: '', err: '' });
 });
 
 test('a restore from a backup can be continued by a caller that may not read what it has restored', async () => {

@@ -47,9 +47,10 @@ describe('grove import --from and grove export --to', () => {
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
       await client.delete('/new/place/folder-2', { subtree: true });
       const exportBack = [...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'];
-      const refused = grove(exportBack, cluster.closed);
-      expect([await refused.code, refused.errors()]).toEqual([1, expect.stringContaining('delete 51 znodes under /old/folder-2,')]);
-      const back = grove([...exportBack, '--allow-bulk-delete'], cluster.closed);
+      const unrelated = [...endpoints, 'export', '--to', `${servers}/old`, '/new/place/folder-1', '--once', '--delete'];
+      const refused = grove(unrelated, cluster.closed);
+      expect([await refused.code, refused.errors()]).toEqual([1, expect.stringContaining('values under /old and keep 0')]);
+      const back = grove(exportBack, cluster.closed);
       expect([await back.code, back.errors()]).toEqual([0, '']);
       expect(await contents(client, '/old')).toEqual(await contents(client, '/new/place'));
       expect(Buffer.from((await client.getData('/old/folder-1/znode-1')).data).toString()).toBe('since');

@@ -501,10 +501,10 @@ describe('mirroring', () => {
 
   test('submits its deletions for approval before the first write, and cannot delete what the target hides', async () => {
     target = new MemoryTree({ '': 'other', '/team': '', '/team/config': 'x' });
-    const checkDeletions = (deleted: readonly string[], leaves: readonly string[]): void => {
-      throw new Error(`${deleted.join()} for ${[...leaves].sort().join()}`);
+    const checkDeletions = (deleted: readonly string[], lost: number, kept: number): void => {
+      throw new Error(`${deleted.join()} loses ${lost}, keeps ${kept}`);
     };
-    await expect(follow(options({ deletes: true, checkDeletions }))).rejects.toThrow('/team,/team/config for /a/b,/c');
+    await expect(follow(options({ deletes: true, checkDeletions }))).rejects.toThrow('/team,/team/config loses 1, keeps 0');
     target.policy = { grantsAdmin: true };
     await expect(follow(options({ deletes: true }))).rejects.toThrow('can hide part of');
     expect(target.writes).toEqual([]);

@@ -38,8 +38,8 @@ export interface FollowOptions {
   readonly progress: (tally: CopyState, isFollowing: boolean) => void;
   /** If true, proceed even if an access policy may hide znodes. */
   readonly skipsHidden: boolean;
-  /** Called before the first write with the znodes that `deletes` would remove, and the leaves of the source. It may throw. */
-  readonly checkDeletions?: (deleted: readonly string[], leaves: readonly string[]) => void;
+  /** Called before the first write with the znodes that `deletes` would remove, and counts of the target's leaves. It may throw. */
+  readonly checkDeletions?: (deleted: readonly string[], lostLeaves: number, keptLeaves: number) => void;
   /** Reports that the target falls short of the source in a way that does not prevent the rest of the copy. */
   readonly onShortfall: (problem: string) => void;
   /** Called when the target contains all of the source's changes up to this zxid. */
@@ -322,10 +322,8 @@ class FollowSession {
     // The comparison reports a source that does not exist.
     if (wanted === null || wanted.size === 0) return;
     const deleted = [...existing.keys()].filter((path) => !wanted.has(path) && !source.isReserved(path));
-    checkDeletions(
-      deleted,
-      [...wanted].flatMap(([path, children]) => (children === 0 ? [path] : [])),
-    );
+    const leaves = (paths: readonly string[]): number => paths.filter((path) => existing.get(path) === 0).length;
+    checkDeletions(deleted, leaves(deleted), leaves([...wanted.keys()]));
   }
 
   private async copyChanges(): Promise<void> {

@@ -107,7 +107,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
 }
 
 /** `real` is the entry's path without symbolic links, because a link can lead into such a directory. */
-async function isVersionControl(name: string, real: string, root: string): Promise<boolean> {
+export async function isVersionControl(name: string, real: string, root: string): Promise<boolean> {
   if (name === 'CVS') return (await fileAt(join(real, 'Root'))) !== null;
   return [name, ...relative(root, real).split(sep)].some((each) => VERSION_CONTROL.includes(each));
 }

@@ -14,6 +14,8 @@ test.each<[Record<string, unknown>, string]>([
   [{ encoding: 'hex' }, 'utf8 or base64'],
   [{ encoding: 'base64', data: 'a!b' }, 'not valid base64'],
   [{ data: '\ud83d' }, 'surrogate'],
+  [{}, '"data" is missing'],
+  [{ data: null }, '"data" is missing'],
   [{ op: 'put', data: 'x' }, '"op" must be'],
 ])('multi rejects %j', (fields, message) => {
   expect(() => parseMulti([{ op: 'set', path: '/a', ...fields }])).toThrow(message);
@@ -25,5 +27,5 @@ test.each<[string, Record<string, unknown>]>([
   ['get', { version: null }],
   ['set', { comment: 'a', _comment: 'b', description: 'c', id: 7, '//': 'd', 'x-owner': 'e', encoding: 'UTF-8' }],
 ])('a %s operation ignores the fields %j, because they cannot change the result', (op, fields) => {
-  expect(parseMulti([{ op, path: '/a', ...fields }])).toEqual(parseMulti([{ op, path: '/a' }]));
+  expect(parseMulti([{ op, path: '/a', data: '', ...fields }])).toEqual(parseMulti([{ op, path: '/a', data: '' }]));
 });

@@ -1,4 +1,4 @@
-import { GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { Planner, SubtreeError, Transfer, deletePart, relativePath } from '@grove/subtree';
 import type { Cluster } from '@grove/subtree';
@@ -26,6 +26,7 @@ export async function applyPlan(
   client: GroveClient,
   root: string,
   planned: ImportPlan,
+  skipsHidden: boolean,
 ): Promise<Applied> {
   const { terminal } = context;
   if (planned.writes.length + planned.deletions.length === 0) return { atomic: true, lowCounters: [], undo: null };
@@ -33,18 +34,13 @@ export async function applyPlan(
   const { writes, deletions } = plan;
   const hasHistory = await recordsHistory(client);
   const progress = new Progress(terminal, 'imported', { total: writes.length });
-  const transfer = new Transfer(cluster, {
-    moved: null,
-    atomicPrefix: deletions.map(({ path, stat }) => deletePart(path, stat)).reverse(),
-    onProgress: ({ written }) => progress.reach(written),
-  });
-  const atomic = writes.every(({ file }) => file === undefined) && transfer.isAtomic(writes.map(({ step }) => step));
+  const { transfer, atomic } = transferOf(cluster, plan, ({ written }) => progress.reach(written));
   let earlierZxid = client.lastZxid;
-  const undo = (): string | null => (hasHistory ? undoCommand(context, changedPaths(plan), earlierZxid) : null);
+  const undo = (): string | null => (hasHistory ? undoCommand(context, changedPaths(plan), earlierZxid, skipsHidden) : null);
   try {
     if (!atomic) {
-      await checkQuotas(context, client, root, plan);
-      await checkPermissions(cluster, plan);
+      await checkQuotas(context, client, root, plan, atomic);
+      await checkPermissions(cluster, plan, atomic);
       earlierZxid = client.lastZxid;
     }
     const { lowCounters } = await transfer.run(loadSteps(cluster, writes));
@@ -59,11 +55,40 @@ export async function applyPlan(
       terminal.note(
         `grove: the import stopped after some of its transactions. ${remedy}${command === null ? '' : `. To undo it, run: ${command}`}`,
       );
-    } else if (transfer.stage === 'reading' && error instanceof SubtreeError) {
-      throw new SubtreeError(error.code, error.path, `${error.detail}; nothing was changed`);
     }
-    throw error;
+    throw transfer.stage === 'reading' ? asRefusal(error) : error;
   }
+}
+
+/** Throws if a permission or a quota would stop the plan. Changes nothing. */
+export async function rehearsePlan(context: Context, cluster: Cluster, client: GroveClient, root: string, plan: ImportPlan): Promise<void> {
+  if (changedPaths(plan).length === 0) return;
+  const { atomic } = transferOf(cluster, plan);
+  try {
+    await checkQuotas(context, client, root, plan, atomic);
+    await checkPermissions(cluster, plan, atomic);
+  } catch (error) {
+    throw asRefusal(error);
+  }
+}
+
+function transferOf(
+  cluster: Cluster,
+  { writes, deletions }: ImportPlan,
+  onProgress: (transfer: Transfer) => void = () => undefined,
+): { transfer: Transfer; atomic: boolean } {
+  const atomicPrefix = deletions.map(({ path, stat }) => deletePart(path, stat)).reverse();
+  const transfer = new Transfer(cluster, { moved: null, atomicPrefix, onProgress });
+  return { transfer, atomic: writes.every(({ file }) => file === undefined) && transfer.isAtomic(writes.map(({ step }) => step)) };
+}
+
+/** Completes an error that occurred before the first write. A multi reports an exceeded quota without a message. */
+function asRefusal(error: unknown): unknown {
+  if (!(error instanceof SubtreeError)) return error;
+  const { code, path, detail } = error;
+  if (code !== ErrorCode.QUOTAEXCEEDED) return new SubtreeError(code, path, `${detail}; nothing was changed`);
+  const remedy = 'Import less, or raise the limit with `grove quota set`; `grove quota list` shows the usage';
+  return new SubtreeError(code, path, `${detail || 'the import would exceed a quota'}; nothing was changed. ${remedy}`);
 }
 
 /** Creates a missing chroot, whose ancestors no step can name. A step that would have created it is planned again. */
@@ -83,9 +108,10 @@ async function recordsHistory({ history }: GroveClient): Promise<boolean> {
 }
 
 /** A restore also reverts later writes, so it is limited to the smallest subtree that contains all changes. */
-function undoCommand(context: Context, paths: readonly string[], zxid: number): string | null {
+function undoCommand(context: Context, paths: readonly string[], zxid: number, skipsHidden: boolean): string | null {
   let [root] = paths;
   if (root === undefined) return null;
   for (const path of paths) while (relativePath(root, path) === null) root = parentOf(root);
-  return suggestedCommand(context, ['restore', root, '--at', String(zxid), '--overwrite', '--delete-newer', '--exact']);
+  const options = ['--overwrite', '--delete-newer', '--exact', ...(skipsHidden ? ['--skip-hidden'] : [])];
+  return suggestedCommand(context, ['restore', root, '--at', String(zxid), ...options]);
 }

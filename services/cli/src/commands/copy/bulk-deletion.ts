@@ -1,4 +1,3 @@
-import { relativePath } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import { fullPath } from '../../client/chroot';
 import type { Context } from '../../client/context';
@@ -6,38 +5,25 @@ import { CliError } from '../../errors/cli-error';
 import { pathList } from '../../output/path-lists';
 import { plural } from '../../output/plural';
 
-/**
- * Throws if --delete would remove more znodes from any directory than the source has files there. Both counts include subdirectories.
- * Such a source is usually incomplete, or the target is too wide. The cluster's root is shared, so no file justifies a deletion in it.
- */
-export function refuseBulkDeletion(
-  context: Context,
-  root: string,
-  deleted: readonly string[],
-  files: readonly string[],
-  remedy = '',
-): void {
-  const [losses, kept] = [countByDirectory(root, deleted), countByDirectory(root, files)];
-  if (fullPath(context, root) === '/' && deleted.some((path) => parentOf(path) === '/')) kept.delete('/');
-  // The first match in this order has no matching ancestor.
-  const directory = [...losses.keys()].sort().find((path) => (losses.get(path) ?? 0) > (kept.get(path) ?? 0));
-  if (directory === undefined) return;
-  const paths = deleted.filter((path) => relativePath(directory, path) !== null).sort();
-  const cause =
-    fullPath(context, directory) === '/' ? 'which all clients share' : `where the source has ${plural(kept.get(directory) ?? 0, 'file')}`;
-  throw new CliError(
-    `--delete would delete ${plural(paths.length, 'znode')} under ${directory}, ${cause}: ${pathList(paths)}. Nothing was changed. ` +
-      `Check the source and the target, then ${remedy}pass --allow-bulk-delete`,
-  );
+/** What --delete does to the existing znodes of a target. The counts omit znodes that are only parents. */
+export interface Deletions {
+  readonly paths: readonly string[];
+  readonly lost: number;
+  readonly kept: number;
 }
 
-function countByDirectory(root: string, paths: readonly string[]): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (let path of paths) {
-    while (path !== root) {
-      path = parentOf(path);
-      counts.set(path, (counts.get(path) ?? 0) + 1);
-    }
-  }
-  return counts;
+/**
+ * Throws if --delete would remove more than it keeps. Such a source is usually incomplete or unrelated, or the target is too wide, so new
+ * znodes do not count. The cluster's root is shared, and may lose no child.
+ */
+export function refuseBulkDeletion(context: Context, root: string, { paths, lost, kept }: Deletions, remedy = ''): void {
+  const shared = fullPath(context, root) === '/' ? paths.filter((path) => path !== '/' && parentOf(path) === '/') : [];
+  if (shared.length === 0 && lost <= kept) return;
+  const cause =
+    shared.length > 0
+      ? `${plural(shared.length, 'znode')} under /, which all clients share: ${pathList(shared.sort())}`
+      : `${plural(lost, 'value')} under ${root} and keep ${kept}: ${pathList([...paths].sort())}`;
+  throw new CliError(
+    `--delete would delete ${cause}. Nothing was changed. Check the source and the target, then ${remedy}pass --allow-bulk-delete`,
+  );
 }

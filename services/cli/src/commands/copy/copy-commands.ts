@@ -38,7 +38,7 @@ Copying between ZooKeeper and Grove:
     the source, so other clients' writes to the target are preserved. After Ctrl-C, the command fails if
     copied znodes are missing or different in the target. Running it again overwrites them.
   - Znodes that exist only in the target are kept unless you pass --delete, which has the same limit as for a
-    directory, with the source's leaves as files. Deletions in the source during the run are copied.
+    directory, with the target's leaves as values. Deletions in the source during the run are copied.
   - Watches do not report ACL changes, so these are copied by a final comparison after Ctrl-C.
   - If a znode's ACL would keep the command from writing, the ACL has an extra entry until the copy has finished.
     Only this copy can use the entry. Changing such a znode in a later run can require a superuser of the target.
@@ -54,8 +54,9 @@ Importing a directory:
   - Symbolic links are followed. Dangling links, cyclic links and special files are errors.
   - A mounted Kubernetes ConfigMap or Secret is imported as its keys.
   - --delete makes the subtree equal to the directory, but keeps ephemeral znodes and their ancestors. It fails if
-    any directory would lose more znodes than it has files, counting subdirectories, or if it would delete a
-    child of the cluster's root. --expect and --allow-bulk-delete accept such a plan.
+    it would delete more of the target's values (leaves, and znodes with data) than it keeps, or a child of the
+    cluster's root. --expect and --allow-bulk-delete accept such a plan.
+  - --dry-run fails if a permission or a quota would stop the import.
   - All changes are one transaction if they fit in a multi. Otherwise, permissions and quotas are checked first,
     deletions come last, and repeating the command completes an interrupted import.
   - Existing znodes keep their kind, TTL and ACL. An import never writes into an ephemeral znode.
@@ -72,6 +73,8 @@ Exporting to a directory:
     grove import reads back. The file name is not a valid znode name, so it cannot conflict with a child.
   - A name or path that is too long for the file system is replaced by a hash. The original name is stored in an
     adjacent .path file, from which grove import restores it.
+  - --force fails if the directory has files that the subtree lacks, other than version control data, because an
+    import would add them. --allow-partial keeps them.
   - An export of / omits /zookeeper, which holds the cluster's own settings.
 ${zooKeeperHelp}`;
 
@@ -95,6 +98,7 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .option('--dry-run', 'print the changes as a diff, with a digest for --expect, and change nothing')
     .option('--no-diff', 'with --dry-run: print no values')
     .option('--expect <digest>', 'apply exactly the plan of a dry run, or fail if its files or znodes have changed; implies --force')
+    .option('--allow-empty', 'import a directory that contains no files')
     .option('--include-vcs', 'also import .git and other version control directories')
     .option(
       '--from <zookeeper://host:port,.../path>',
@@ -135,7 +139,7 @@ function addMirrorOptions(command: Command, flag: string, deleteHelp: string): v
   command
     .option('--once', `with ${flag}: exit when the target is in sync, instead of following changes`)
     .option('--delete', deleteHelp)
-    .option('--allow-bulk-delete', 'with --delete: allow a directory to lose more znodes than the source has files in it')
+    .option('--allow-bulk-delete', 'with --delete: allow the target to lose more values than it keeps')
     .option('--allow-partial', 'exit with code 0 even if files or sequence counters cannot be copied, or the target has changed')
     .option(...skipHiddenOption)
     .option('-a, --acl <list>', `with ${flag}: give every copied znode this ACL instead of the ACL that it has in the source`);
@@ -150,7 +154,7 @@ async function runImport(context: Context, first: string | undefined, second: st
 async function runExport(context: Context, first: string | undefined, second: string | undefined, options: ExportOptions): Promise<void> {
   const syntax = 'export PATH DIR, or export --to zookeeper://HOST:PORT/PATH [PATH]';
   const [path, directory] = checkDirectoryArguments(first, second, options, syntax);
-  if (options.delete === true || options.allowPartial === true) throw usageError('--delete and --allow-partial require --to');
+  if (options.delete === true) throw usageError('--delete requires --to');
   return exportDirectory(context, path, directory, options);
 }
 
@@ -163,8 +167,8 @@ async function runMirror(
 ): Promise<void> {
   if (second !== undefined) throw usageError('with --from or --to, specify at most one path, which is the path in Grove');
   if (options.force === true) throw usageError('--force applies only to directories; a ZooKeeper copy always overwrites differences');
-  if (options.dryRun === true || options.expect !== undefined || options.includeVcs === true)
-    throw usageError('--dry-run, --expect and --include-vcs apply only to directories');
+  if (options.dryRun === true || options.expect !== undefined || options.includeVcs === true || options.allowEmpty === true)
+    throw usageError('--dry-run, --expect, --allow-empty and --include-vcs apply only to directories');
   const security = await readSecurity(`--${direction}`, zooKeeperOptionsOf(options, direction, environment));
   return mirror(context, { url, security }, path, stateDirectoryOf(environment), options);
 }

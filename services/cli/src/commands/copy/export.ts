@@ -12,6 +12,8 @@ import { CliError, usageError } from '../../errors/cli-error';
 import { DATA_FILE, kindOf } from '../../files/file-kind';
 import { json } from '../../output/format';
 import { ExportLayout } from '../../files/long-names';
+import { surplusFiles } from '../../files/surplus-files';
+import { pathList } from '../../output/path-lists';
 import { plural } from '../../output/plural';
 import { Progress } from '../../output/progress';
 import { walkTree } from '../../client/walk-tree';
@@ -24,7 +26,7 @@ export async function exportDirectory(
   context: Context,
   path: string,
   directory: string,
-  options: { readonly force?: boolean; readonly skipHidden?: boolean },
+  options: { readonly force?: boolean; readonly skipHidden?: boolean; readonly allowPartial?: boolean },
 ): Promise<void> {
   checkPath(path);
   const { terminal } = context;
@@ -38,6 +40,14 @@ export async function exportDirectory(
     const { folders, files } = await plan(context, client, path, layout);
     await requireVisibleSubtree(context, client, path, options.skipHidden);
     await mkdir(directory, { recursive: true });
+    const written = new Set([...files.map(({ file }) => file), ...layout.pathFiles.keys()]);
+    const surplus = options.allowPartial === true ? [] : await surplusFiles(directory, new Set(folders), written);
+    if (surplus.length > 0) {
+      throw new CliError(
+        `${directory} has files that are not in ${path}, which an import would add to it: ${pathList(surplus)}. Nothing was written. ` +
+          'Delete them, or pass --allow-partial to keep them',
+      );
+    }
     for (const each of folders) await mkdir(join(directory, each), { recursive: true });
     await inParallel(layout.pathFiles, FILES_AT_A_TIME, ([file, content]) => writeFile(join(directory, file), content));
     const progress = new Progress(terminal, 'exported', { total: files.length });

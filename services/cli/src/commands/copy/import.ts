@@ -7,13 +7,12 @@ import type { Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
-import { DATA_FILE } from '../../files/file-kind';
 import { scanDirectory } from '../../files/scan-directory';
 import type { ScannedEntry } from '../../files/scan-directory';
 import { json } from '../../output/format';
 import { pathList } from '../../output/path-lists';
 import { plural } from '../../output/plural';
-import { applyPlan } from './apply-plan';
+import { applyPlan, rehearsePlan } from './apply-plan';
 import type { Applied } from './apply-plan';
 import { refuseBulkDeletion } from './bulk-deletion';
 import { planImport, requireExpected } from './import-plan';
@@ -29,6 +28,7 @@ export interface DirectoryImportOptions {
   readonly expect?: string;
   readonly includeVcs?: boolean;
   readonly allowBulkDelete?: boolean;
+  readonly allowEmpty?: boolean;
   readonly allowPartial?: boolean;
   readonly skipHidden?: boolean;
 }
@@ -56,12 +56,15 @@ export async function importDirectory(context: Context, directory: string, path:
     const deletions = options.delete === true ? await surplusZnodes(cluster, path, entries, protectedRoots) : null;
     const plan = await planImport(cluster, { root: path, entries, deletions, destination: `${client.clusterId ?? ''}${context.chroot}` });
     if (options.expect !== undefined) requireExpected(plan, options.expect);
-    if (options.dryRun === true) return printPlan(context, cluster, plan, options.diff !== false, { path, skipped });
+    if (options.dryRun === true) {
+      await rehearsePlan(context, cluster, client, path, plan);
+      return printPlan(context, cluster, plan, options.diff !== false, { path, skipped });
+    }
     if (options.expect === undefined) {
       if (options.delete !== true && options.force !== true) await refuseOverwrite(context, cluster, path, source, plan);
       if (options.delete === true && options.allowBulkDelete !== true) checkDeletions(context, path, source, plan);
     }
-    const applied = await applyPlan(context, cluster, client, path, plan);
+    const applied = await applyPlan(context, cluster, client, path, plan, options.skipHidden === true);
     printResult(context, path, source, deletions?.length, applied);
     if (applied.lowCounters.length > 0 && options.allowPartial !== true) {
       throw new CliError(
@@ -90,6 +93,8 @@ async function readSource(context: Context, directory: string, root: string, opt
       `cannot import ${pathList(problems)}. Nothing was changed. Correct that, or pass --allow-partial to import the rest`,
     );
   const files = entries.filter((entry) => !entry.isDirectory);
+  if (files.length === 0 && options.allowEmpty !== true)
+    throw new CliError(`${directory} contains no files. Nothing was changed. Check the path and its mount, or pass --allow-empty`);
   return {
     entries: new Map(entries.map((entry) => [entry.path, entry])),
     files,
@@ -120,11 +125,13 @@ async function refuseOverwrite(
 }
 
 function checkDeletions(context: Context, root: string, { entries, files }: Source, { writes, deletions }: ImportPlan): void {
-  const dataFileOf = (path: string): string => absolutePath(path, `/${DATA_FILE}`);
-  const cleared = writes.filter(({ step }) => step.setsData && entries.get(step.path)?.isDirectory === true);
-  const deleted = [...deletions.map(({ path }) => path), ...cleared.map(({ step }) => dataFileOf(step.path))];
-  const filePaths = files.map(({ path, isDirectoryData }) => (isDirectoryData === true ? dataFileOf(path) : path));
-  refuseBulkDeletion(context, root, deleted, filePaths, 'review the plan with --dry-run and apply it with --expect, or ');
+  const steps = writes.map(({ step }) => step);
+  const cleared = steps.filter(({ path, setsData, existing }) => setsData && existing !== null && entries.get(path)?.isDirectory === true);
+  const created = new Set(steps.filter(({ existing }) => existing === null).map(({ path }) => path));
+  const paths = [...deletions, ...cleared].map(({ path }) => path);
+  const lost = cleared.length + deletions.filter(({ stat }) => stat.numChildren === 0 || stat.dataLength > 0).length;
+  const kept = files.filter(({ path }) => !created.has(path)).length;
+  refuseBulkDeletion(context, root, { paths, lost, kept }, 'review the plan with --dry-run and apply it with --expect, or ');
 }
 
 function printResult({ terminal, output }: Context, path: string, source: Source, deleted: number | undefined, applied: Applied): void {

@@ -65,8 +65,8 @@ export async function mirror(
   const [openSource, openTarget]: readonly [OpenSide, OpenSide] = isImport ? [zooKeeper, grove] : [grove, zooKeeper];
   const targetRoot = isImport ? path : address.path;
   const inTarget = (paths: readonly string[]): string[] => paths.map((each) => absolutePath(targetRoot, each));
-  const checkDeletions = (deleted: readonly string[], leaves: readonly string[]): void =>
-    refuseBulkDeletion(isImport ? context : withoutChroot(context), targetRoot, inTarget(deleted), inTarget(leaves));
+  const checkDeletions = (deleted: readonly string[], lost: number, kept: number): void =>
+    refuseBulkDeletion(isImport ? context : withoutChroot(context), targetRoot, { paths: inTarget(deleted), lost, kept });
   const mayBeIncomplete = options.skipHidden === true;
   const once = options.once === true;
   const comparing = new Progress(terminal, 'compared');

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
 import type { HistoricalZnode } from '@grove/client';
 import { structuredPatch } from 'diff';
 import { counterOf } from '@grove/subtree';
@@ -115,5 +116,6 @@ function summaryOf(znode: NonNullable<DataSide>): string {
   if (stat === null) return 'permission denied';
   if (data.length === 0) return noData ? 'null data' : 'empty data';
   const kind = data[0] === 0x1f && data[1] === 0x8b ? 'gzip data' : textOf(znode) === null ? 'binary data' : 'text';
-  return `${kind}, ${plural(data.length, 'byte')}`;
+  const hash = kind === 'text' ? '' : `, SHA-256 ${createHash('sha256').update(data).digest('hex').slice(0, 8)}`;
+  return `${kind}, ${plural(data.length, 'byte')}${hash}`;
 }

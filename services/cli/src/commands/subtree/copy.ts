@@ -28,7 +28,7 @@ export interface CopyOptions {
   readonly ignoreDenials?: boolean;
   readonly skipHidden?: boolean;
   readonly ignoreQuotas?: boolean;
-  readonly ignoreCounters?: boolean;
+  readonly allowPartial?: boolean;
 }
 
 interface CopyRequest extends CopyOptions {
@@ -185,9 +185,9 @@ async function transferSubtree(
       `znodes that changed during the move, or whose copies did, were kept in the source; list them with \`grove tree ${source}\`. ${RESUME}`,
     );
   }
-  if (lowCounters.length > 0 && request.ignoreCounters !== true) {
+  if (lowCounters.length > 0 && request.allowPartial !== true) {
     problems.push(
-      `the znodes were written, but new sequential children of ${pathList(lowCounters)} may reuse earlier numbers; raising their counters requires the admin permission, and --ignore-counters accepts this result`,
+      `the znodes were written, but new sequential children of ${pathList(lowCounters)} may reuse earlier numbers; raising their counters requires the admin permission, and --allow-partial accepts this result`,
     );
   }
   if (problems.length > 0) throw new CliError(problems.join('. Also, '));

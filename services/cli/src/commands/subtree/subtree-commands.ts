@@ -71,7 +71,7 @@ export function addSubtreeCommands(program: Command, toAction: ToAction): void {
       .option('-f, --force', 'overwrite an existing destination')
       .option('-p, --parents', 'create missing parents of the destination')
       .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source')
-      .option('--ignore-counters', 'succeed even if a sequence counter cannot be copied')
+      .option('--allow-partial', 'succeed even if a sequence counter cannot be copied')
       .option(...ignoreDenialsOption);
   addRecursiveOption(transfer('cp', 'copy a znode or a subtree'), 'also copy all descendants')
     .option(...skipHiddenOption)

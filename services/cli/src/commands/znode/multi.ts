@@ -36,6 +36,7 @@ function parsePart(value: unknown, number: number): MultiPart {
     case 'delete':
       return { type: 'delete', ...checked, ...(part['subtree'] === true && { subtree: true }) };
     case 'set':
+      if (typeof part['data'] !== 'string') throw usageError(`operation ${number}: "data" is missing; to empty the znode, pass "data": ""`);
       return { type: 'setData', data, ...checked };
     case 'check':
       return { type: 'check', ...checked };

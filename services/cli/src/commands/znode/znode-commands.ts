@@ -50,7 +50,7 @@ const multiHelp = `
 The file contains a JSON array of operations:
   [{"op": "create", "path": "/a", "data": "text"}, {"op": "check", "path": "/b", "version": 3}]
 
-Only "op" and "path" are required. The operations and their optional fields are:
+"op" and "path" are required, and so is the "data" of a set. The operations and their further fields are:
   create            data, sequential, acl (a string), parents, and one of ephemeral, container or ttlMs
   set               data, version
   delete            version, subtree
