@@ -66,6 +66,7 @@ test.each([
   ['set /a x -f DIR/text', 2, 'specify the data once'],
   ['create /b x -f DIR/text', 2, 'specify the data once'],
   ['set /a', 2, "'' for empty data"],
+  ['put /a', 2, "'' for empty data"],
   ['create /x/y', 1, 'use -p'],
   ['set /x y', 1, 'grove put'],
   ['get /a/', 2, 'remove the trailing slash'],
