@@ -178,12 +178,10 @@ export class Bootstrap {
 
   private advice(): string {
     if (this.options.isPod === true) return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod';
-    if (this.isNewCluster)
-      return this.isPermitted
-        ? 'a new cluster needs every replica in --members to run with that same list, and without --join'
-        : NEEDS_INIT;
     const joining =
       'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add` and `grove member move`';
+    if (this.isNewCluster)
+      return `${joining}; ${this.isPermitted ? 'a new cluster needs every replica in --members to run with that same list, and without --join' : NEEDS_INIT}`;
     return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
 
