@@ -191,7 +191,7 @@ export function testShippedFeatures(installation: () => Installation): void {
 
   test('a subtree is copied through the ZooKeeper port', async () => {
     await write('/source/leaf', 'value');
-    await grove(`import --from zookeeper://${cluster.zooKeeperEndpoints().join()}/source /copy --once`);
+    await grove(`import --from zookeeper://${cluster.zooKeeperEndpoints().join()}/source /copy --once --from-auth digest:super:secret`);
     expect(await read('/copy/leaf')).toBe('value');
   });
 

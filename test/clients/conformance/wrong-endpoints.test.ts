@@ -79,17 +79,14 @@ function expected(address: Address, message: string): string {
 }
 
 beforeAll(async () => {
-  const tlsFlags = (port: string): Record<string, string> => ({
-    [`${port}-tls-cert`]: file('cert'),
-    [`${port}-tls-key`]: file('key'),
-    [`${port}-tls-ca`]: file('ca'),
-  });
+  const clientTls = { 'client-tls-cert': file('cert'), 'client-tls-key': file('key'), 'client-tls-ca': file('ca') };
+  const peerTls = { 'peer-tls-cert': file('foreign-cert'), 'peer-tls-key': file('foreign-key'), 'peer-tls-ca': file('other-ca') };
   const start = (name: string, flags: Record<string, string>, env = {}): Promise<GroveCluster> =>
     GroveCluster.start({ name: `wrong-endpoints-${name}`, replicas: 1, zooKeeper: true, flags, env });
   const [plain, secure, mutual] = await Promise.all([
     start('plain', {}),
-    start('secure', tlsFlags('client')),
-    start('mutual', { ...tlsFlags('client'), ...tlsFlags('peer') }, { GROVE_CLIENT_TLS_REQUIRE: 'true' }),
+    start('secure', clientTls),
+    start('mutual', { ...clientTls, ...peerTls }, { GROVE_CLIENT_TLS_REQUIRE: 'true' }),
     once(expiredServer.listen(0, '127.0.0.1'), 'listening'),
   ]);
   replicas = { plain, secure, mutual };

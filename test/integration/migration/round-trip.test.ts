@@ -224,7 +224,7 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       await create('/app/container/item-', Flags.sequential, holder, [{ rights: 19, scheme: 'ip', id: '127.0.0.0/8' }]);
       await holder.client.request({ type: 'delete', path: '/app/followed', version: -1 });
       await holder.client.request({ type: 'setAcl', path: '/app', acl: [...OPEN, { rights: 1, scheme: 'x509', id: 'CN=é' }], version: 0 });
-      expect(await groveProcess(cluster.endpoints(), ...superuser.args, 'quota', 'set', '/app', '--count', '100')).toMatchObject({
+      expect(await groveProcess(cluster.endpoints(), ...superuser.args, 'quota', 'set', '/app', '--count-soft', '100')).toMatchObject({
         code: 0,
       });
       const written = await holder.client.request({ type: 'setData', path: '/app', data: null, version: 0 });
