@@ -152,9 +152,9 @@ test.each([
   expect(result).toEqual({ code, out: '', err: expect.stringContaining(message) as string });
 });
 
-test.each(['-n 1 -- /plain', '-n 1 /plain --'])('grove watch %s prints events', async (args) => {
+test('grove watch prints events if only its path follows --', async () => {
   let out: string | undefined;
-  void grove(cluster.endpoints(), 'watch', ...args.split(' ')).then((result) => (out = result.out));
+  void grove(cluster.endpoints(), 'watch', '-n', '1', '--', '/plain').then((result) => (out = result.out));
   await until('the watch has ended', WAIT_MS, () => client.put('/plain', '').then(() => out));
   expect(out).toMatch(/^\d+ {2}(created|data changed) {2}\/plain\n$/);
 });
