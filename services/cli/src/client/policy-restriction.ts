@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { liftedDenialError } from '@grove/subtree';
+import { liftedDenialError } from '@grove/subtree/dist/denials';
 import { POLICY_PATH } from '@grove/wire';
 import { CliError, hasCode } from '../errors/cli-error';
 import { withWholeTree } from './context';
