@@ -18,7 +18,7 @@ export function explainNoLeader(cluster: ClusterOverview): { readonly problem: s
     return {
       problem: 'there is no leader yet: the replicas that respond are waiting to bootstrap or join a cluster',
       remedy:
-        'for a new cluster, start every replica in --members, and run `grove init`. If the cluster already exists, add its other replicas to --endpoints. If it has lost its data, do not initialize it; see docs/operations/disaster-recovery.md',
+        'for a new cluster outside Kubernetes, start every replica in --members, and run `grove init`. If the cluster already exists, add its other replicas to --endpoints. If it has lost its data, do not initialize it; see docs/operations/disaster-recovery.md',
     };
   }
   const voters = members.filter(({ voter }) => voter);

@@ -177,7 +177,8 @@ export class Bootstrap {
   }
 
   private advice(): string {
-    if (this.options.isPod === true) return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod';
+    if (this.options.isPod === true)
+      return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod. If all volumes were lost, no new cluster starts by itself; see docs/operations/kubernetes.md#initialization';
     const joining =
       'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add` and `grove member move`';
     if (this.isNewCluster)

@@ -79,7 +79,7 @@ async function explain(
   const up = `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up`;
   return new CliError(
     statuses.every((response) => response === null || response.term === 0)
-      ? `${up}, but waiting to bootstrap or join a cluster. For a new cluster, run \`grove init\`. If the cluster has lost its data, see docs/operations/disaster-recovery.md instead`
+      ? `${up}, but waiting to bootstrap or join a cluster. For a new cluster outside Kubernetes, run \`grove init\`. If the cluster has lost its data, see docs/operations/disaster-recovery.md instead`
       : quorumText(`${up}, but the cluster needs a quorum`, error.message),
   );
 }
