@@ -131,7 +131,7 @@ async function transferSubtree(
   // The cluster refuses to delete the ancestors of a hidden path, so a move cannot skip it.
   if (request.recursive === true) await requireVisibleSubtree(context, client, source, isMove ? null : request.skipHidden);
   await checkDenials(client, request);
-  const quotas = isMove && request.ignoreQuotas !== true ? await client.listQuotas(source).catch(() => []) : [];
+  const quotas = isMove && request.ignoreQuotas !== true ? await client.listQuotas(source).catch(noneIfDenied) : [];
   const quota = quotas.find(({ path }) => relativePath(source, path) !== null);
   if (quota !== undefined)
     throw new CliError(
@@ -201,4 +201,10 @@ async function destinationOnly(cluster: Cluster, destination: string, copies: Re
     for (const { path } of znodes) if (!copies.has(path) && copies.has(parentOf(path))) roots.push(path);
   }
   return roots.sort();
+}
+
+/** A caller who may not list the quotas can still move a subtree. Any other failure must not skip the check. */
+function noneIfDenied(error: unknown): never[] {
+  if (hasCode(error, ErrorCode.NOAUTH)) return [];
+  throw error;
 }
