@@ -379,6 +379,8 @@ export interface EngineApi extends PeerEvents {
    * must be read again.
    */
   readonly policyZxid: number;
+  /** The zxid of the state that this replica's reads see. */
+  readonly appliedZxid: number;
   /** The cluster ID, a UUID. Empty until this replica has applied the entry that sets it. */
   readonly clusterId: string;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;

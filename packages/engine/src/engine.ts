@@ -462,6 +462,10 @@ export class Engine implements EngineApi {
     return context === null ? EMPTY_INSPECTION : inspect(context, withPaths);
   }
 
+  get appliedZxid(): number {
+    return this.context?.tree.appliedZxid ?? 0;
+  }
+
   get policyZxid(): number {
     return this.context?.tree.callers.policy?.zxid ?? 0;
   }

@@ -13,12 +13,16 @@
 // - Session, one bidirectional stream per session with batched requests. This is the fastest
 // option, and it guarantees the order of requests, responses and watch events.
 //
-// A failed unary RPC returns a gRPC status with a google.rpc.ErrorInfo: domain "grove", the
-// ErrorCode name without its prefix as the reason, and metadata "path" and "zxid". A failed multi
-// adds "part", the zero-based index of the failing part, and includes a MultiResponse in the
-// details if that fits in 2 KiB. If the metadata "retryable" is "false", do not retry the call,
-// whatever its error code. On the Session stream, the error code is a field of the response, and a
-// failed request does not close the stream.
+// A failed RPC has these ASCII trailers:
+// - "grove-error": the ErrorCode name without its prefix, such as NONODE.
+// - "grove-cause": a stable name for the cause, if programs need more than the code.
+// - "grove-retry-after-ms": present exactly if repeating the same request can help.
+// Retry, on a new channel, if "grove-retry-after-ms" is present or "grove-error" is absent.
+//
+// The status details add a google.rpc.ErrorInfo: domain "grove", the error name as the reason, and
+// metadata "path" and "zxid". A failed multi adds "part", the zero-based index of the failing part,
+// and a MultiResponse if that fits in 2 KiB. On the Session stream, the error code and its cause
+// are fields of the response, and a failed request does not close the stream.
 //
 // This directory has two gRPC service configs: service_config.json for a list of replicas, and
 // service_config_one_address.json for a load balancer. They retry reads, but never writes.
@@ -126,7 +130,7 @@ const (
 	// The write would exceed a hard quota. Delete data from the subtree, or raise the quota.
 	ErrorCode_ERROR_CODE_QUOTAEXCEEDED ErrorCode = -125
 	// The server is overloaded, has reached a limit, or is low on memory or disk space. Retry after
-	// the delay in `RetryInfo` or `retry_after_ms`.
+	// the delay in `grove-retry-after-ms` or `retry_after_ms`.
 	ErrorCode_ERROR_CODE_THROTTLEDOP ErrorCode = -127
 	// A watch cursor, or the moment of a history call, is older than the retained history. For a watch, read the current
 	// state, and start a new watch from that state. For a history call, try the other replicas, as Grove's clients do,
@@ -134,7 +138,7 @@ const (
 	ErrorCode_ERROR_CODE_COMPACTED ErrorCode = -1001
 	// The write may or may not have been applied. On the Session stream, a later read settles the outcome. A unary write
 	// can take effect even after such a read, so resend it with the same `request_id` until it gets another result. Do
-	// not resend it if the ErrorInfo metadata `retryable` is `false`.
+	// not resend it if the trailer `grove-retry-after-ms` is absent.
 	ErrorCode_ERROR_CODE_OUTCOMEUNKNOWN ErrorCode = -1002
 	// There is a gap between this write's sequence number and that of the session's previous write. Resend every write
 	// after the last one that received a response.

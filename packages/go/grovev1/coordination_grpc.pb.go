@@ -13,12 +13,16 @@
 // - Session, one bidirectional stream per session with batched requests. This is the fastest
 // option, and it guarantees the order of requests, responses and watch events.
 //
-// A failed unary RPC returns a gRPC status with a google.rpc.ErrorInfo: domain "grove", the
-// ErrorCode name without its prefix as the reason, and metadata "path" and "zxid". A failed multi
-// adds "part", the zero-based index of the failing part, and includes a MultiResponse in the
-// details if that fits in 2 KiB. If the metadata "retryable" is "false", do not retry the call,
-// whatever its error code. On the Session stream, the error code is a field of the response, and a
-// failed request does not close the stream.
+// A failed RPC has these ASCII trailers:
+// - "grove-error": the ErrorCode name without its prefix, such as NONODE.
+// - "grove-cause": a stable name for the cause, if programs need more than the code.
+// - "grove-retry-after-ms": present exactly if repeating the same request can help.
+// Retry, on a new channel, if "grove-retry-after-ms" is present or "grove-error" is absent.
+//
+// The status details add a google.rpc.ErrorInfo: domain "grove", the error name as the reason, and
+// metadata "path" and "zxid". A failed multi adds "part", the zero-based index of the failing part,
+// and a MultiResponse if that fits in 2 KiB. On the Session stream, the error code and its cause
+// are fields of the response, and a failed request does not close the stream.
 //
 // This directory has two gRPC service configs: service_config.json for a list of replicas, and
 // service_config_one_address.json for a load balancer. They retry reads, but never writes.

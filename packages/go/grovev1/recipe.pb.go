@@ -23,8 +23,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// HoldKind is the type of lock, which determines which callers may hold the lock concurrently. All callers of a path
-// must use the same kind, except that READ and WRITE are used together.
+// HoldKind is the type of lock, which determines which callers may hold the lock concurrently. Kinds can share a path:
+// a caller waits for every earlier caller of another kind, except that INSTANCE neither waits nor blocks.
 type HoldKind int32
 
 const (
@@ -32,7 +32,7 @@ const (
 	HoldKind_HOLD_KIND_UNSPECIFIED HoldKind = 0
 	// A mutex or, with HoldRequest.election, a leader election. Granted to the first caller in the queue.
 	HoldKind_HOLD_KIND_EXCLUSIVE HoldKind = 1
-	// A read lock. Granted if no writer is ahead in the queue.
+	// A read lock. Granted if only readers are ahead in the queue.
 	HoldKind_HOLD_KIND_READ HoldKind = 2
 	// A write lock. Granted to the first caller in the queue.
 	HoldKind_HOLD_KIND_WRITE HoldKind = 3
@@ -172,15 +172,15 @@ type HoldRequest struct {
 	// lock node.
 	Token int64 `protobuf:"varint,7,opt,name=token,proto3" json:"token,omitempty"`
 	// The maximum time that the call blocks while queued, in milliseconds, capped at half of
-	// `timeout_ms`; 0 for the default of 1 second. To try a lock without waiting, send 1. If the state is then QUEUED,
-	// send `release`, because the caller stays in the queue.
+	// `timeout_ms`; 0 for the default of 1 second, which fits a deadline of 1.5 seconds. To try a lock without waiting,
+	// send 1. If the state is then QUEUED, send `release`, because the caller stays in the queue.
 	WaitMs int32 `protobuf:"varint,8,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
 	// If true, the caller releases the lock or leaves the queue. The state in the response is always LOST, and the
 	// request's `id` cannot be used again.
 	Release bool `protobuf:"varint,9,opt,name=release,proto3" json:"release,omitempty"`
 	// For an exclusive lock: true if it is the leadership of an election. The lock node then gets a name that Curator's
-	// LeaderLatch waits for; without this field, a LeaderLatch on the same path leads at the same time. Only the value in
-	// the first call is used.
+	// LeaderLatch waits for; without this field, a LeaderLatch on the same path is refused (feature level 8). Only the
+	// value in the first call is used.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
 	// The caller's credentials, and two options that require feature level 8. The other fields are ignored.
 	//   - `session_id` and `session_secret`, the same in every call: this session owns the lock node, and each call renews
@@ -323,7 +323,12 @@ type HoldResponse struct {
 	Znode string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
 	// The session that owns the lock node; 0 if the state is LOST. Send it as `lock_session_id` with every write that
 	// begins while the lock is held.
-	SessionId     int64 `protobuf:"varint,8,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	SessionId int64 `protobuf:"varint,8,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// Send it as `min_zxid`, like the zxid of any response. If the state is HELD, a read at this zxid sees every write of
+	// the previous holders. 0 if the state is LOST.
+	Zxid int64 `protobuf:"varint,9,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	// How long to wait before the next call, in milliseconds. 0 unless the state is HELD, because a queued call blocks.
+	NextCallMs    int32 `protobuf:"varint,10,opt,name=next_call_ms,json=nextCallMs,proto3" json:"next_call_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -410,6 +415,20 @@ func (x *HoldResponse) GetZnode() string {
 func (x *HoldResponse) GetSessionId() int64 {
 	if x != nil {
 		return x.SessionId
+	}
+	return 0
+}
+
+func (x *HoldResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+func (x *HoldResponse) GetNextCallMs() int32 {
+	if x != nil {
+		return x.NextCallMs
 	}
 	return 0
 }
@@ -664,7 +683,7 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\belection\x18\n" +
 	" \x01(\bR\belection\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\a\n" +
-	"\x05_data\"\xe5\x01\n" +
+	"\x05_data\"\x9b\x02\n" +
 	"\fHoldResponse\x12)\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x13.grove.v1.HoldStateR\x05state\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x03R\x05token\x12\x19\n" +
@@ -674,7 +693,11 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x14\n" +
 	"\x05znode\x18\a \x01(\tR\x05znode\x12\x1d\n" +
 	"\n" +
-	"session_id\x18\b \x01(\x03R\tsessionId\"\x9f\x01\n" +
+	"session_id\x18\b \x01(\x03R\tsessionId\x12\x12\n" +
+	"\x04zxid\x18\t \x01(\x03R\x04zxid\x12 \n" +
+	"\fnext_call_ms\x18\n" +
+	" \x01(\x05R\n" +
+	"nextCallMs\"\x9f\x01\n" +
 	"\x14FollowHoldersRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x05R\x05limit\x122\n" +

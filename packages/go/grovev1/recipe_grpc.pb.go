@@ -34,16 +34,12 @@ const (
 // that the server manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
 // CoordinationService.
 type RecipeServiceClient interface {
-	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica. While the
-	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
-	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. Unless it
-	// passes its own session, a caller that makes no call for `timeout_ms` loses its lock node.
+	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica, and waits
+	// for the response's `next_call_ms` in between. Unless it passes its own session, a caller that makes no call for
+	// `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
-	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent, so retry it after CONNECTIONLOSS,
-	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
-	// `retryable` is `false`, release this `id` and start again with a new one.
-	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall
-	// silent for longer than the lock is valid.
+	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent. Give it a deadline of
+	// 1.5 seconds, and retry on a new connection, because a connection can fall silent for longer than the lock is valid.
 	Hold(ctx context.Context, in *HoldRequest, opts ...grpc.CallOption) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader
@@ -98,16 +94,12 @@ type RecipeService_FollowHoldersClient = grpc.ServerStreamingClient[FollowHolder
 // that the server manages. Lock nodes can be read, watched and deleted like any znode. Errors are reported as in
 // CoordinationService.
 type RecipeServiceServer interface {
-	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica. While the
-	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
-	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. Unless it
-	// passes its own session, a caller that makes no call for `timeout_ms` loses its lock node.
+	// Hold acquires, renews or releases a lock. The caller sends the same request repeatedly, to any replica, and waits
+	// for the response's `next_call_ms` in between. Unless it passes its own session, a caller that makes no call for
+	// `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
-	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent, so retry it after CONNECTIONLOSS,
-	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
-	// `retryable` is `false`, release this `id` and start again with a new one.
-	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall
-	// silent for longer than the lock is valid.
+	// ignore this lock), NOAUTH, SESSIONEXPIRED (for `call.session_id`). The call is idempotent. Give it a deadline of
+	// 1.5 seconds, and retry on a new connection, because a connection can fall silent for longer than the lock is valid.
 	Hold(context.Context, *HoldRequest) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader

@@ -83,16 +83,3 @@ export function parseLockNode(name: string): LockNode | null {
     isLatch: tag === LATCH_TAG,
   };
 }
-
-/**
- * Returns true if a new node of `kind` and the existing node `other` belong to the same recipe. Mixing recipes on one path is safe, but
- * usually a mistake.
- */
-export function canSharePath(kind: LockKind, other: LockNode): boolean {
-  if (other.isKazoo) return kind === 'exclusive' || kind === 'read' || kind === 'write';
-  return recipeOf(kind) === recipeOf(other.kind);
-}
-
-function recipeOf(kind: LockKind): LockKind {
-  return kind === 'write' ? 'read' : kind;
-}

@@ -1,7 +1,7 @@
 /** Checks the rules against `cases.json`, as the tests of the Python and Go clients do. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LockQueue, canSharePath, foreignSemaphoreClues, foreignSemaphoreRefusal, lockTag, nameTag, parseLockNode } from './index';
+import { LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal, lockTag, nameTag, parseLockNode } from './index';
 import type { LockKind, LockNaming, SemaphoreEvidence } from './index';
 
 interface Cases {
@@ -37,10 +37,4 @@ test.each(cases.queues)('P12 $name', ({ children, queue: expected }) => {
 test.each(cases.foreignSemaphores)('P12 decides whether to refuse a lock given $name', (each) => {
   expect(foreignSemaphoreClues(each.children)).toEqual(each.reads);
   expect(foreignSemaphoreRefusal(each)).toEqual(refusalLike(each.refusal));
-});
-
-test('kazoo lock nodes can share a path with any kind of lock except a semaphore', () => {
-  const { nodes } = new LockQueue(['x__lock__0000000000']);
-  const kinds = ['exclusive', 'read', 'write', 'semaphore'] as const;
-  expect(kinds.filter((kind) => nodes.every((node) => canSharePath(kind, node)))).toEqual(['exclusive', 'read', 'write']);
 });

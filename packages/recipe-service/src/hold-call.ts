@@ -1,5 +1,5 @@
 import type { TimerHandle } from '@grove/engine';
-import { canSharePath, parseLockNode } from '@grove/lock-rules';
+import { parseLockNode } from '@grove/lock-rules';
 import { ErrorCode, type HoldRequest, type HoldResponse, type UnaryAnswer } from '@grove/wire';
 import { CONFIRMATION_TIMEOUT_MS, confirmSession, type Confirmation } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
@@ -18,6 +18,8 @@ type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterM
 const ID_LENGTH = { min: 16, max: 128 };
 /** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
 const DEFAULT_WAIT_MS = 1_000;
+/** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
+const RENEWAL_INTERVAL_MS = 1_000;
 /** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
 const EXEMPT_INTERVAL_MS = 100;
 const RELEASED = 'released';
@@ -133,12 +135,7 @@ export class HoldCall implements QueueListener {
   private createNode(order: QueueSnapshot): void {
     const { request, keys, auth, deps } = this;
     const kind = request.kind ?? 'exclusive';
-    const other = order.nodes.find((node) => !canSharePath(kind, node));
-    const message =
-      order.refusal(kind) ??
-      (other === undefined
-        ? null
-        : `${request.path} is in use by another kind of lock (${other.kind}) and cannot be used for kind ${kind}`);
+    const message = order.refusal(kind);
     if (message !== null) {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
@@ -353,7 +350,8 @@ export class HoldCall implements QueueListener {
   private respondIfReady(): void {
     const { confirmation, lockNode, order, request } = this;
     if (this.isDone || confirmation === null || lockNode === null) return;
-    const { clock } = this.deps.ports;
+    const { clock, engine } = this.deps.ports;
+    const node = { ...lockNode, zxid: engine.appliedZxid };
     const nowMs = clock.nowMs();
     const { atMs, timeoutMs } = confirmation;
     if (this.holds) {
@@ -364,7 +362,8 @@ export class HoldCall implements QueueListener {
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
-        this.settle({ ok: true, value: { state: 'held', ...lockNode, validMs } });
+        const nextCallMs = Math.floor(Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10));
+        this.settle({ ok: true, value: { state: 'held', ...node, validMs, nextCallMs } });
       }
       return;
     }
@@ -374,7 +373,7 @@ export class HoldCall implements QueueListener {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;
       const respondQueued = (holder: Uint8Array): void => {
-        this.settle({ ok: true, value: { state: 'queued', ...lockNode, ahead, holder } });
+        this.settle({ ok: true, value: { state: 'queued', ...node, ahead, holder } });
       };
       if (queue === null) respondQueued(NO_BYTES);
       else queue.holderData(order, respondQueued);

@@ -14,6 +14,7 @@ export type RecipeServiceEngine = Pick<
   | 'findSession'
   | 'openWatch'
   | 'policyZxid'
+  | 'appliedZxid'
 >;
 
 /** The connection identities and credentials used to authorize a call. */

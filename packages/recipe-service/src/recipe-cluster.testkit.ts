@@ -116,6 +116,9 @@ export class RecipeTestCluster {
           if (call.operation[0] === 0x92 && call.operation[1] === 0x02) this.lists += 1;
           engine.call(call, done);
         },
+        get appliedZxid() {
+          return engine.appliedZxid;
+        },
         get policyZxid() {
           return engine.policyZxid;
         },

@@ -143,7 +143,40 @@ describe('a lock', () => {
   });
 });
 
+describe('a grant', () => {
+  test("has a zxid at which a read sees the previous holder's writes", () => {
+    const world = new RecipeTestCluster();
+    world.held(1, { id: idOf('a') });
+    const token = tokenOf(world.held(2, { id: idOf('b') }));
+    const waits = world.hold(2, { id: idOf('b'), token });
+    const written = world.do({ type: 'create', path: '/result', data: NO_BYTES, kind: 'persistent', sequential: false })?.zxid ?? NaN;
+    world.held(1, { id: idOf('a'), release: true });
+    const granted = world.answerOf(waits);
+    expect(written).toBeGreaterThan(token);
+    expect(granted.ok && granted.value.state === 'held' && granted.value.zxid).toBeGreaterThan(written);
+  });
+
+  test.each([
+    [2_000, 200],
+    [10_000, 1_000],
+    [30_000, 1_000],
+  ])('with a timeout of %i ms asks for the next call after %i ms', (timeoutMs, nextCallMs) => {
+    expect(new RecipeTestCluster().held(1, { timeoutMs })).toMatchObject({ state: 'held', nextCallMs });
+  });
+});
+
 describe('other kinds', () => {
+  test('different kinds on one path wait for each other', () => {
+    const world = new RecipeTestCluster();
+    const hold = (kind: 'exclusive' | 'read' | 'semaphore' | 'instance', release = false) =>
+      world.held(1, { id: idOf(kind), kind, permits: 2, release }).state;
+    expect([hold('exclusive'), hold('read'), hold('semaphore'), hold('instance')]).toEqual(['held', 'queued', 'queued', 'held']);
+    hold('exclusive', true);
+    expect([hold('read'), hold('semaphore')]).toEqual(['held', 'queued']);
+    hold('read', true);
+    expect(hold('semaphore')).toBe('held');
+  });
+
   test('a read-write lock admits several readers or one writer', () => {
     const world = new RecipeTestCluster();
     const one = world.held(1, { id: idOf('r1'), kind: 'read' });
@@ -318,10 +351,6 @@ describe('rejected calls', () => {
     for (const path of ['', 'lock', '/lock/', '/a//b', '/../a'])
       expect(world.refused({ path })).toMatchObject({ code: ErrorCode.BADARGUMENTS });
     world.held(1, {});
-    expect(world.refused({ id: idOf('b'), kind: 'read' })).toMatchObject({
-      code: ErrorCode.BADARGUMENTS,
-      message: expect.stringContaining('another kind') as string,
-    });
     expect(world.refused({ token: 2 ** 40 })).toMatchObject({ code: ErrorCode.BADARGUMENTS });
     // The rejected requests do not affect the current lock holder.
     expect(world.held(1, {})).toMatchObject({ state: 'held' });

@@ -17,6 +17,7 @@ export * from './maintenance/diagnostics';
 export * from './maintenance/numbered-request';
 export { pathOfOperation } from './client/operation-path';
 export * from './maintenance/traffic';
+export * from './client/error-cause';
 export * from './client/error-code';
 export * from './client/remedies';
 export * from './peer/block-body';

@@ -57,8 +57,8 @@ test('Hold requests round-trip, including through the generated code', () => {
 
 test('Hold responses round-trip, including through the generated code', () => {
   const responses: HoldResponse[] = [
-    { state: 'queued', token: 7, ahead: 2, holder: bytes(5), znode: '/locks/one/x', sessionId: 6 },
-    { state: 'held', token: 7, validMs: 6_666, znode: '/locks/one/x', sessionId: 6 },
+    { state: 'queued', token: 7, ahead: 2, holder: bytes(5), znode: '/locks/one/x', sessionId: 6, zxid: 9 },
+    { state: 'held', token: 7, validMs: 6_666, znode: '/locks/one/x', sessionId: 6, zxid: 9, nextCallMs: 1_000 },
     { state: 'lost', reason: 'gone' },
   ];
   for (const response of responses) {

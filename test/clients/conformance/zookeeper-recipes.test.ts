@@ -6,7 +6,6 @@ import { sharingRows } from '../zookeeper/sharing-table';
 import { appliesTo } from './capabilities';
 import { Driver, EVENTUALLY_MS, type Client, type Lock, type Pending } from './driver';
 import { driverPrograms } from './driver-programs';
-import type { LockKind } from './protocol';
 
 jest.setTimeout(120_000);
 
@@ -26,12 +25,6 @@ const HOLDERS = [
   { column: KAZOO_NAMED, request: { kind: 'write', naming: 'kazoo' } },
   { column: 'Read lock with kazoo naming', request: { kind: 'read', naming: 'kazoo' } },
 ] as const;
-
-/** Returns true if RecipeService counts a library's recipe and one of Grove's locks as the same kind. */
-function isSameKind(library: Library, recipe: string, kind: LockKind): boolean {
-  if (kind === 'semaphore') return false;
-  return (library === 'kazoo' && recipe !== 'SharedLock') || recipe.includes('ReadWriteLock') === (kind === 'read' || kind === 'write');
-}
 
 const programs = driverPrograms();
 const commands = participantCommands();
@@ -195,11 +188,6 @@ for (const program of programs) {
             const open = (): Pending<Lock> => client.open('lock', { path, ...request });
             if (cells['Grove arrives second'] === 'refuses') {
               await expectRefusal(path, isSemaphore && request.kind === 'semaphore' ? library : recipe, open);
-              await other.release();
-              return;
-            }
-            if (!appliesTo(program, { needs: 'mixedKinds' }) && !isSameKind(library, recipe, request.kind)) {
-              await expectRefusal(path, 'another kind of lock', open);
               await other.release();
               return;
             }

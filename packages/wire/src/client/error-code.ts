@@ -120,27 +120,3 @@ export function grpcStatusOf(code: number): number {
   const name = nameByCode.get(code);
   return name === undefined ? GrpcStatus.UNKNOWN : grpcStatusByName[name];
 }
-
-/**
- * The message of the BADARGUMENTS error that is returned if a request ID was already used for a different operation. Callers match the
- * message, so it must not change.
- */
-export const REQUEST_ID_REUSED = 'the request id was used for another operation';
-
-/** The message of the OUTCOMEUNKNOWN error for a write whose request ID may have been evicted. Clients match it, so it must not change. */
-export const REQUEST_ID_FORGOTTEN =
-  'the write was delayed beyond the retention of request IDs; do not retry it, because another attempt may have been applied';
-
-/** The message of the OUTCOMEUNKNOWN error for a retried write whose stored response the caller may no longer read. */
-export const RESPONSE_WITHHELD = 'the write was applied, but its response contains data that the caller may no longer read';
-
-/** The message of the OUTCOMEUNKNOWN error for a retried write whose large response is no longer stored. */
-export const RESPONSE_DROPPED =
-  'an earlier attempt was executed, but its response is no longer stored; read the znodes to learn the result';
-
-const FINAL_MESSAGES = [REQUEST_ID_FORGOTTEN, RESPONSE_WITHHELD, RESPONSE_DROPPED];
-
-/** Returns true if a retry cannot help, although the error's code normally calls for one. */
-export function forbidsRetry(code: number, message: string): boolean {
-  return code === ErrorCode.OUTCOMEUNKNOWN && FINAL_MESSAGES.some((each) => message.endsWith(each));
-}

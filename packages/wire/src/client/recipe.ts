@@ -39,6 +39,8 @@ interface HoldLockNode {
   readonly znode: string;
   /** The session that owns the lock node. */
   readonly sessionId: number;
+  /** The state on which the response is based. */
+  readonly zxid: number;
 }
 
 export type HoldResponse =
@@ -47,7 +49,7 @@ export type HoldResponse =
    */
   | (HoldLockNode & { readonly state: 'queued'; readonly ahead: number; readonly holder: Uint8Array })
   /** The lock is valid for `validMs` milliseconds, counted from when the caller sent the request. */
-  | (HoldLockNode & { readonly state: 'held'; readonly validMs: number })
+  | (HoldLockNode & { readonly state: 'held'; readonly validMs: number; readonly nextCallMs: number })
   | { readonly state: 'lost'; readonly reason: string };
 
 export interface FollowHoldersRequest {
@@ -107,9 +109,9 @@ export function encodeHoldResponse(response: HoldResponse): Uint8Array {
 export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
   const message = messageCodec.decode('HoldResponse', bytes);
   if (message === null) return null;
-  const { state, token, validMs, ahead, holder, reason, znode, sessionId } = message;
-  if (state === 'queued') return { state, token, ahead, holder, znode, sessionId };
-  return state === 'held' ? { state, token, validMs, znode, sessionId } : { state, reason };
+  const { state, token, validMs, ahead, holder, reason, znode, sessionId, zxid, nextCallMs } = message;
+  if (state === 'queued') return { state, token, ahead, holder, znode, sessionId, zxid };
+  return state === 'held' ? { state, token, validMs, znode, sessionId, zxid, nextCallMs } : { state, reason };
 }
 
 export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8Array {

@@ -1,5 +1,17 @@
-import { encodeStatusDetails, errorName, forbidsRetry, grpcStatusOf } from '@grove/wire';
-import type { CallFailure } from './grpc-call';
+import type { HeaderField } from '@grove/http2';
+import {
+  ErrorCode,
+  ErrorTrailer,
+  GrpcStatus,
+  causeOf,
+  encodeStatusDetails,
+  errorName,
+  grpcStatusOf,
+  isFinalCause,
+  isTransient,
+} from '@grove/wire';
+import type { ErrorCause } from '@grove/wire';
+import type { CallFailure, ErrorVerdict } from './grpc-call';
 
 /**
  * Maximum UTF-8 size of the path and of the message in an error. HTTP/2 implementations often limit headers to 8 KiB, and percent-encoding
@@ -10,19 +22,23 @@ const textBytesMax = 512;
 /** Maximum size of a failed multi's results in an error. Larger results are omitted, and only the failing operation is reported. */
 const multiResponseBytesMax = 2_048;
 
-/** Default retry delay suggested to a throttled client. */
-export const retryAfterMs = 1_000;
+/** The retry delay of a throttled call, unless the engine suggests one. */
+const THROTTLED_DELAY_MS = 1_000;
+/** The retry delay after other errors. It is short, because another replica can usually serve the call, and a lock must be renewed in time. */
+const FAILOVER_DELAY_MS = 100;
 
 export interface FailureDetails {
   /** An ErrorCode value. */
   readonly code: number;
   /** Human-readable description. May be empty. */
   readonly message: string;
+  /** Needed only if the cause has no fixed message. */
+  readonly cause?: ErrorCause | undefined;
   /** Path of the affected znode, if there is one. */
   readonly path?: string;
   /** The zxid of the write or of the state that was read, if there is one. */
   readonly zxid?: number;
-  /** How long the caller should wait before retrying. Absent or 0 if no delay is suggested. */
+  /** For THROTTLEDOP: how long the caller should wait before retrying. Absent or 0 for the default. */
   readonly retryAfterMs?: number | undefined;
   /** For WRONGCLUSTER: the ID of this replica's cluster. */
   readonly clusterId?: string;
@@ -30,15 +46,40 @@ export interface FailureDetails {
   readonly multi?: { readonly part: number; readonly response: Uint8Array };
 }
 
+/** The only place that decides whether the caller of an RPC should retry. */
+export function verdictOf(code: number, cause?: ErrorCause, suggestedMs = 0): ErrorVerdict {
+  const delayMs = code === ErrorCode.THROTTLEDOP ? Math.ceil(suggestedMs) || THROTTLED_DELAY_MS : FAILOVER_DELAY_MS;
+  return { name: errorName(code), ...(cause && { cause }), ...(isTransient(code) && !isFinalCause(cause) && { retryAfterMs: delayMs }) };
+}
+
+/** The error codes of the failures that the gRPC or Connect layer detects. */
+const codeByStatus: Readonly<Record<number, number>> = {
+  [GrpcStatus.UNAVAILABLE]: ErrorCode.CONNECTIONLOSS,
+  [GrpcStatus.DEADLINE_EXCEEDED]: ErrorCode.OPERATIONTIMEOUT,
+  [GrpcStatus.UNIMPLEMENTED]: ErrorCode.UNIMPLEMENTED,
+  [GrpcStatus.RESOURCE_EXHAUSTED]: ErrorCode.DATATOOLARGE,
+  [GrpcStatus.NOT_FOUND]: ErrorCode.BADARGUMENTS,
+  [GrpcStatus.FAILED_PRECONDITION]: ErrorCode.BADARGUMENTS,
+  [GrpcStatus.PERMISSION_DENIED]: ErrorCode.NOAUTH,
+};
+
+/** Every failure has these trailers, so a caller knows that an error without them comes from its gRPC library or from a proxy. */
+export function errorTrailers({ code, verdict = verdictOf(codeByStatus[code] ?? ErrorCode.MARSHALLINGERROR) }: CallFailure): HeaderField[] {
+  return (['name', 'cause', 'retryAfterMs'] as const).flatMap((key) =>
+    verdict[key] === undefined ? [] : { name: ErrorTrailer[key], value: String(verdict[key]) },
+  );
+}
+
 /**
  * Builds the gRPC status of a failed unary call or Watch. `grpc-status-details-bin` contains a google.rpc.ErrorInfo (reason: the error
- * name; domain: grove; metadata: path, zxid, part, cluster_id, retryable). It also contains a RetryInfo if the call was throttled, and a
- * failed multi's MultiResponse if that is small enough.
+ * name; domain: grove; metadata: path, zxid, part, cluster_id, cause, retryable). It also contains a RetryInfo if the call was throttled,
+ * and a failed multi's MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureDetails): CallFailure {
-  const { zxid = 0, retryAfterMs = 0 } = facts;
+  const { zxid = 0, cause = causeOf(facts.message) } = facts;
+  const verdict = verdictOf(facts.code, cause, facts.retryAfterMs);
   const code = grpcStatusOf(facts.code);
-  const name = errorName(facts.code);
+  const { name, retryAfterMs = 0 } = verdict;
   const path = truncate(facts.path ?? '');
   const words = truncate(facts.message);
   const details = [name, path, words].filter((part) => part !== '').join(': ');
@@ -48,13 +89,14 @@ export function callFailure(facts: FailureDetails): CallFailure {
     reason: name,
     path,
     zxid,
-    retryAfterMs,
+    retryAfterMs: facts.code === ErrorCode.THROTTLEDOP ? retryAfterMs : 0,
+    cause,
     clusterId: facts.clusterId ?? '',
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
-    ...(forbidsRetry(facts.code, facts.message) && { retryable: false }),
+    ...(isFinalCause(cause) && { retryable: false }),
   });
-  return { code, details, status, ...(retryAfterMs > 0 && { retryAfterMs }) };
+  return { code, details, status, verdict };
 }
 
 function truncate(text: string): string {

@@ -91,7 +91,8 @@ describe('client server', () => {
     );
     if (error === null) throw new Error('the call succeeded');
     const bytes = error.metadata.get('grpc-status-details-bin')[0];
-    return { code: error.code, message: error.details, details: Buffer.isBuffer(bytes) ? decodeStatusDetails(bytes) : null };
+    const trailers = ['grove-error', 'grove-cause', 'grove-retry-after-ms'].map((name) => error.metadata.get(name)[0]);
+    return { code: error.code, message: error.details, trailers, details: Buffer.isBuffer(bytes) ? decodeStatusDetails(bytes) : null };
   }
 
   function openStream(): ClientDuplexStream<Buffer, Buffer> {
@@ -186,6 +187,23 @@ describe('client server', () => {
       engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.OUTCOMEUNKNOWN, message });
       const failed = await failure(path('Multi'), multiOf(1));
       expect([failed.message, failed.details?.retryable]).toEqual([`OUTCOMEUNKNOWN: ${message}`, retryable]);
+    });
+
+    test.each([
+      [{ code: ErrorCode.NONODE }, ['NONODE', undefined, undefined]],
+      [{ code: ErrorCode.CONNECTIONLOSS, retryAfterMs: 1_000 }, ['CONNECTIONLOSS', undefined, '100']],
+      [{ code: ErrorCode.OPERATIONTIMEOUT }, ['OPERATIONTIMEOUT', undefined, '100']],
+      [{ code: ErrorCode.THROTTLEDOP }, ['THROTTLEDOP', undefined, '1000']],
+      [{ code: ErrorCode.THROTTLEDOP, retryAfterMs: 1_250 }, ['THROTTLEDOP', undefined, '1250']],
+      [{ code: ErrorCode.OUTCOMEUNKNOWN }, ['OUTCOMEUNKNOWN', undefined, '100']],
+      [{ code: ErrorCode.OUTCOMEUNKNOWN, message: REQUEST_ID_FORGOTTEN }, ['OUTCOMEUNKNOWN', 'REQUEST_ID_FORGOTTEN', undefined]],
+    ])('the error %j has the trailers %j', async (answer, trailers) => {
+      engine.answer = () => encodeAnswer({ zxid: 9, ...answer });
+      expect((await failure(path('GetData'), getData)).trailers).toEqual(trailers);
+    });
+
+    test("an error of the gRPC layer has Grove's trailers too, so that callers do not retry it", async () => {
+      expect((await failure(path('NoSuchMethod'), getData)).trailers).toEqual(['UNIMPLEMENTED', undefined, undefined]);
     });
 
     const multiOf = (count: number) =>

@@ -2,7 +2,7 @@ import type { Clock, EngineApi } from '@grove/engine';
 import type { Logger, Metrics } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
-import { callFailure, retryAfterMs } from './call-failure';
+import { callFailure } from './call-failure';
 import { clientPort, type ClientPort } from './client-port';
 import { clientServices, methodPath } from './client-protocol';
 import { clusterChecked } from './cluster-check';
@@ -90,6 +90,6 @@ export class ClientServer {
 }
 
 function rejectAtShutdown(call: Call): CallHandler {
-  call.fail(callFailure({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is shutting down', retryAfterMs }));
+  call.fail(callFailure({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is shutting down' }));
   return noopHandler;
 }

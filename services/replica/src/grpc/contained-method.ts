@@ -1,5 +1,6 @@
-import { GrpcStatus } from '@grove/wire';
+import { ErrorCode, GrpcStatus } from '@grove/wire';
 import { FaultScope } from '../process/fault-scope';
+import { verdictOf } from './call-failure';
 import type { CallHandler, Method } from './grpc-call';
 
 /** Time allowed for a failed call's error status to reach the client before the stream is reset. */
@@ -8,6 +9,7 @@ const FAILURE_GRACE_MS = 5_000;
 const INTERNAL_FAILURE = {
   code: GrpcStatus.INTERNAL,
   details: "the replica failed while handling this call, which may or may not have taken effect; see the replica's log",
+  verdict: verdictOf(ErrorCode.OUTCOMEUNKNOWN),
 } as const;
 
 /**

@@ -18,12 +18,10 @@ import {
   encodeSavedSnapshotHeader,
   encodeServerInfo,
   encodeStatusResponse,
-  ErrorCode,
   isEmptyRequest,
 } from '@grove/wire';
 import { statusReport } from '../process/status-report';
 import { version } from '../version';
-import { retryAfterMs } from './call-failure';
 import { initializeRoute } from './initialize-route';
 import { operationRoutes } from './operation-routes';
 import { terminateSessionRoute } from './terminate-session-route';
@@ -91,7 +89,7 @@ function decodeEmpty(bytes: Uint8Array): object | null {
 function respondToSession<Value>(reply: UnaryReply, encode: (value: Value) => Uint8Array): (result: SessionResult<Value>) => void {
   return (result) => {
     if (result.ok) reply.ok(encode(result.value));
-    else refuse(reply, { ...result, retryAfterMs: result.retryAfterMs ?? (result.code === ErrorCode.THROTTLEDOP ? retryAfterMs : 0) });
+    else refuse(reply, result);
   };
 }
 

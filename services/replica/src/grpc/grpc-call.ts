@@ -11,7 +11,7 @@ import {
 import { ErrorCode, GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
 import { callCountsOf, type CallCounts } from './call-counts';
-import { callFailure } from './call-failure';
+import { callFailure, errorTrailers } from './call-failure';
 import { bidirectionalMethods } from './client-protocol';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
 import { encodings, queueDecompression, type Decompressed } from './decompression';
@@ -58,7 +58,16 @@ export interface CallFailure {
   readonly details: string;
   /** An encoded google.rpc.Status. */
   readonly status?: Uint8Array;
-  /** The retry delay in `status`, for protocols that also send it as a header. */
+  /** If absent, the gRPC status decides. */
+  readonly verdict?: ErrorVerdict;
+}
+
+/** What a program needs to know about an error. */
+export interface ErrorVerdict {
+  /** The name of an ErrorCode. */
+  readonly name: string;
+  readonly cause?: string;
+  /** Present exactly if repeating the request can help. */
   readonly retryAfterMs?: number;
 }
 
@@ -291,10 +300,12 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   }
 }
 
-function failureFields({ code, details, status }: CallFailure): HeaderField[] {
+export function failureFields(failure: CallFailure): HeaderField[] {
+  const { code, details, status } = failure;
   const fields = [
     { name: 'grpc-status', value: String(code) },
     { name: 'grpc-message', value: encodeStatusMessage(details) },
+    ...errorTrailers(failure),
   ];
   if (status !== undefined) fields.push({ name: 'grpc-status-details-bin', value: Buffer.from(status).toString('base64') });
   return fields;

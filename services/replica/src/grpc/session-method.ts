@@ -3,7 +3,7 @@ import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
 import { countSessionStream } from '../process/v8-settings';
-import { callFailure, retryAfterMs } from './call-failure';
+import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import { noopHandler, type Call, type CallHandler, type Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
@@ -19,7 +19,7 @@ export function sessionMethod(engine: EngineApi, limit: StreamLimit, metrics: Me
   return (call) => {
     const release = limit.tryAcquire(call.caller);
     if (release !== null) return new ClientStream(call, engine, metrics, unwritten, release);
-    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: limit.refusal, retryAfterMs }));
+    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: limit.refusal }));
     return noopHandler;
   };
 }

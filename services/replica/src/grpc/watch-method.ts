@@ -2,7 +2,7 @@ import type { EngineApi, WatchSink } from '@grove/engine';
 import { decodeWatchRequest, ErrorCode, GrpcStatus, WatchEventTypeNumber, type WatchRequest } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
-import { callFailure, retryAfterMs } from './call-failure';
+import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import { singleRequest, type Call, type CallFailure, type Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
@@ -19,7 +19,7 @@ export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metr
     const failure =
       request === null
         ? endStatus(ErrorCode.MARSHALLINGERROR, 'malformed Watch request', '', 0)
-        : endStatus(ErrorCode.THROTTLEDOP, limit.refusal, '', retryAfterMs);
+        : endStatus(ErrorCode.THROTTLEDOP, limit.refusal, '', 0);
     call.fail(failure);
     return null;
   });
@@ -72,7 +72,7 @@ class WatchStream implements WatchSink {
     return this.backlog.bytes;
   }
 
-  end(code: number, message: string, waitMs = code === ErrorCode.THROTTLEDOP ? retryAfterMs : 0): void {
+  end(code: number, message: string, waitMs = 0): void {
     if (this.ended) return;
     this.ended = true;
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);

@@ -2,7 +2,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { identityName, type HistoryAccess, type PartSink, type SessionResult } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
-import { retryAfterMs } from '../grpc/call-failure';
 import { reportFault } from '../process/fault-scope';
 import { flushed } from './query-deps';
 import type { QueryDeps } from './query-deps';
@@ -75,7 +74,7 @@ export class QueryCall {
       const { code, message } = error;
       if (code === ErrorCode.NOAUTH) admission.value.auditDenial(plan.operation, plan.path);
       if (code === ErrorCode.THROTTLEDOP) admission.value.countRejection();
-      sink.end(code, message, code === ErrorCode.THROTTLEDOP || code === ErrorCode.CONNECTIONLOSS ? retryAfterMs : 0);
+      sink.end(code, message);
     }
   }
 

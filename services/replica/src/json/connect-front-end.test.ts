@@ -315,7 +315,10 @@ describe('JSON over HTTP', () => {
       expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
         { events: [], zxid: '1', cursor: '' },
         { events: [], zxid: '2', cursor: '' },
-        { error: { code: 'unavailable', message: 'going down' } },
+        {
+          error: { code: 'unavailable', message: 'going down' },
+          metadata: { 'grove-error': ['CONNECTIONLOSS'], 'grove-retry-after-ms': ['100'] },
+        },
       ]);
       expect(gone).toEqual(['Watch']);
     });
@@ -326,7 +329,13 @@ describe('JSON over HTTP', () => {
       expect(unframed(body).map(([flags, message]) => [flags, JSON.parse(message.toString()) as unknown])).toEqual([
         [0, { events: [], zxid: '1', cursor: '' }],
         [0, { events: [], zxid: '2', cursor: '' }],
-        [2, { error: { code: 'unavailable', message: 'going down' } }],
+        [
+          2,
+          {
+            error: { code: 'unavailable', message: 'going down' },
+            metadata: { 'grove-error': ['CONNECTIONLOSS'], 'grove-retry-after-ms': ['100'] },
+          },
+        ],
       ]);
       expect(unframed((await callMethod('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five-byte length prefix');
     });
@@ -335,7 +344,9 @@ describe('JSON over HTTP', () => {
       const { body } = await callMethod('GetData', framed(Buffer.from('\n\u0005/none')), { 'content-type': 'application/grpc-web+proto' });
       const [end] = unframed(body);
       expect(end?.[0]).toBe(0x80);
-      expect(end?.[1].toString()).toMatch(/^grpc-status: 5\r\ngrpc-message: NONODE: \/none\r\ngrpc-status-details-bin: \S+\r\n$/);
+      expect(end?.[1].toString()).toMatch(
+        /^grpc-status: 5\r\ngrpc-message: NONODE: \/none\r\ngrove-error: NONODE\r\ngrpc-status-details-bin: \S+\r\n$/,
+      );
     });
   });
 

@@ -1,5 +1,6 @@
 import type { ByteCall, CallEvents, HeaderField, Headers, MessageFault } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
+import { errorTrailers } from '../grpc/call-failure';
 import { callCountsOf, type CallCounts } from '../grpc/call-counts';
 import { streamingMethods, bidirectionalMethods } from '../grpc/client-protocol';
 import { Deadlines, parseGrpcTimeout } from '../grpc/deadlines';
@@ -47,7 +48,7 @@ const lineForm: ContentFormat = { ...single, isJson: true, answer: ndjsonFormat 
 const corsRules: CorsRules = {
   methods: 'POST',
   requestHeaders: 'connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
-  responseHeaders: 'grpc-status, grpc-message, grpc-status-details-bin, retry-after',
+  responseHeaders: 'grpc-status, grpc-message, grpc-status-details-bin, retry-after, grove-error, grove-cause, grove-retry-after-ms',
 };
 
 /** Limit on queued request bytes across all clients. Further requests are rejected. */
@@ -168,11 +169,11 @@ function errorResponse(
   code: number,
   details: string,
   status?: number,
-  fields?: readonly HeaderField[],
+  fields: readonly HeaderField[] = [],
 ): StaticResponse {
   counts.failed({ code, details });
   const { httpStatus, json } = connectError({ code, details });
-  return new StaticResponse(call, status ?? httpStatus, 'application/json', json, fields);
+  return new StaticResponse(call, status ?? httpStatus, 'application/json', json, [...fields, ...errorTrailers({ code, details })]);
 }
 
 /**

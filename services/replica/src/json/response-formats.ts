@@ -1,5 +1,6 @@
 import type { ByteCall, HeaderField } from '@grove/http2';
-import { encodeStatusMessage } from '../connections/status-message';
+import { errorTrailers } from '../grpc/call-failure';
+import { failureFields } from '../grpc/grpc-call';
 import type { ConnectError } from './connect-error';
 
 /** Writes a call's messages and final status to an HTTP response. */
@@ -59,14 +60,30 @@ export function unaryFormat(type: string): ResponseFormat {
       },
       end: (error, sent) => {
         if (error === null) sendResponse(call, 200, type, body, fields, sent, whenWritten);
-        else sendResponse(call, error.httpStatus, 'application/json', Buffer.from(`${error.json}\n`), withRetry(fields, error), sent);
+        else
+          sendResponse(
+            call,
+            error.httpStatus,
+            'application/json',
+            Buffer.from(`${error.json}\n`),
+            [...fields, ...errorHeaders(error)],
+            sent,
+          );
       },
     };
   };
 }
 
-function withRetry(fields: readonly HeaderField[], { failure: { retryAfterMs } }: ConnectError): readonly HeaderField[] {
-  return retryAfterMs === undefined ? fields : [...fields, field('retry-after', String(Math.ceil(retryAfterMs / 1_000)))];
+/** Returns the error's trailers as response headers, with the standard Retry-After for the statuses that define it. */
+function errorHeaders({ failure, httpStatus }: ConnectError): HeaderField[] {
+  const delayMs = httpStatus === 429 || httpStatus === 503 ? failure.verdict?.retryAfterMs : undefined;
+  return [...errorTrailers(failure), ...(delayMs === undefined ? [] : [field('retry-after', String(Math.ceil(delayMs / 1_000)))])];
+}
+
+/** Returns the last message of a failed stream (Connect protocol, "Error and EndStreamResponse"). */
+function endOfStream({ failure, json }: ConnectError): string {
+  const metadata = Object.fromEntries(errorTrailers(failure).map(({ name, value }) => [name, [value]]));
+  return `{"error":${json},"metadata":${JSON.stringify(metadata)}}`;
 }
 
 /** Streaming format. The HTTP status is always 200, because it is sent before the outcome is known. */
@@ -110,7 +127,7 @@ export function connectStreamFormat(type: string): ResponseFormat {
   return streamFormat(
     type,
     (call, bytes, written) => call.sendMessage(bytes, written),
-    (error) => enveloped(END_OF_STREAM, error === null ? '{}' : `{"error":${error.json}}`),
+    (error) => enveloped(END_OF_STREAM, error === null ? '{}' : endOfStream(error)),
   );
 }
 
@@ -118,7 +135,7 @@ export function connectStreamFormat(type: string): ResponseFormat {
 export const ndjsonFormat: ResponseFormat = streamFormat(
   'application/x-ndjson',
   (call, bytes, written) => call.sendBytes(Buffer.concat([bytes, newline]), written),
-  (error) => Buffer.from(error === null ? '' : `{"error":${error.json}}\n`),
+  (error) => Buffer.from(error === null ? '' : `${endOfStream(error)}\n`),
 );
 
 /** gRPC-Web format: the trailers are sent as the last message. */
@@ -127,9 +144,8 @@ export const grpcWeb: ResponseFormat = streamFormat(
   (call, bytes, written) => call.sendMessage(bytes, written),
   (error) => {
     if (error === null) return enveloped(TRAILERS, 'grpc-status: 0\r\n');
-    const { code, details, status } = error.failure;
-    const more = status === undefined ? '' : `grpc-status-details-bin: ${Buffer.from(status).toString('base64')}\r\n`;
-    return enveloped(TRAILERS, `grpc-status: ${code}\r\ngrpc-message: ${encodeStatusMessage(details)}\r\n${more}`);
+    const lines = failureFields(error.failure).map(({ name, value }) => `${name}: ${value}\r\n`);
+    return enveloped(TRAILERS, lines.join(''));
   },
 );
 

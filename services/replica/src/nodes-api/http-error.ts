@@ -1,4 +1,5 @@
-import { decodeStatusDetails, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
+import { decodeStatusDetails, ErrorCode, type ErrorName } from '@grove/wire';
+import { callFailure, errorTrailers } from '../grpc/call-failure';
 import type { CallFailure } from '../grpc/grpc-call';
 import { connectError } from '../json/connect-error';
 
@@ -45,17 +46,20 @@ export class HttpError extends Error {
     message: string,
     /** The zxid of the state that was read, or 0 if there is none. */
     readonly zxid = 0,
-    readonly retryAfterMs = 0,
-    /** True if the request must not be retried, whatever its status. */
-    readonly forbidsRetry = false,
+    /** The headers that name the cause, and say whether to retry. */
+    readonly headers: Readonly<Record<string, string>> = {},
   ) {
     super(message);
   }
 }
 
+function headersOf(failure: CallFailure): Record<string, string> {
+  return Object.fromEntries(errorTrailers(failure).map(({ name, value }) => [name, value]));
+}
+
 /** Creates an error that the front end detects itself. */
 export function refusal(status: number, reason: ErrorName, message: string): HttpError {
-  return new HttpError(status, reason, `${reason}: ${message}`);
+  return new HttpError(status, reason, `${reason}: ${message}`, 0, headersOf(callFailure({ code: ErrorCode[reason], message })));
 }
 
 export function badRequest(message: string): HttpError {
@@ -73,16 +77,17 @@ export function dataTooLarge(bytes: number, bytesMax: number): HttpError {
 /** Converts the failure of a method call. */
 export function httpErrorOf(failure: CallFailure): HttpError {
   const { httpStatus } = connectError(failure);
+  const headers = headersOf(failure);
+  const { 'grove-error': reason = '', 'grove-cause': cause } = headers;
   const details = failure.status === undefined ? null : decodeStatusDetails(failure.status);
-  if (details === null) return refusal(httpStatus, httpStatus === 503 ? 'CONNECTIONLOSS' : 'OUTCOMEUNKNOWN', failure.details);
-  const { reason, zxid, retryAfterMs } = details;
-  if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
-    return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
+  if (details === null) return new HttpError(httpStatus, reason, `${reason}: ${failure.details}`, 0, headers);
+  if (cause === 'REQUEST_ID_REUSED')
+    return new HttpError(422, reason, `${reason}: the Idempotency-Key was already used for a different request; use a new key`, 0, headers);
   const meaning = failure.details === reason || failure.details === `${reason}: ${details.path}` ? meanings.get(reason) : undefined;
-  const forbidsRetry = details.retryable === false;
-  const hint = meaning ?? (forbidsRetry ? undefined : httpAdvice.get(reason));
+  if (details.retryable === false) headers['grove-retryable'] = 'false';
+  const hint = meaning ?? (details.retryable === false ? undefined : httpAdvice.get(reason));
   const message = hint === undefined ? failure.details : `${failure.details} (${hint})`;
-  return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs, forbidsRetry);
+  return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, details.zxid, headers);
 }
 
 export function hasReason(error: unknown, reason: ErrorName): error is HttpError {

@@ -15,7 +15,7 @@ export const PLAIN_TEXT = 'text/plain; charset=utf-8';
 /** The response headers that a page from an allowed origin may read. */
 export const exposedHeaders =
   'etag, retry-after, grove-error, grove-retryable, grove-zxid, grove-version, grove-czxid, grove-mzxid, grove-mtime-ms, grove-kind, ' +
-  'grove-num-children';
+  'grove-num-children, grove-cause, grove-retry-after-ms';
 
 export function statHeaders(stat: Stat): Record<string, string> {
   return {
@@ -29,10 +29,10 @@ export function statHeaders(stat: Stat): Record<string, string> {
   };
 }
 
-export function errorReply({ status, reason, message, retryAfterMs, forbidsRetry }: HttpError): Reply {
-  const headers: Record<string, string> = { 'content-type': PLAIN_TEXT, 'grove-error': reason };
+export function errorReply({ status, reason, message, headers: verdict }: HttpError): Reply {
+  const headers: Record<string, string> = { 'content-type': PLAIN_TEXT, 'grove-error': reason, ...verdict };
+  const retryAfterMs = Number(headers['grove-retry-after-ms'] ?? 0);
   if (status === 429 || status === 503) headers['retry-after'] = String(Math.max(1, Math.ceil(retryAfterMs / 1_000)));
-  if (forbidsRetry) headers['grove-retryable'] = 'false';
   // The message can quote the request, and scripts print it to terminals.
   const line = message.replace(/\p{Cc}/gu, (control) => encodeURIComponent(control));
   return { status, headers, body: Buffer.from(`${line}\n`) };

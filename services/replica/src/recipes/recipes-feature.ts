@@ -1,7 +1,7 @@
 import { RecipeService } from '@grove/recipe-service';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
-import { callFailure, retryAfterMs } from '../grpc/call-failure';
+import { callFailure } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
@@ -71,6 +71,5 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
 
 function fail(call: Call, metrics: Metrics, method: string, code: number, message: string, path = '', waitMs = 0): void {
   metrics.unaryCallsTotal.add(method, code);
-  const isThrottled = code === ErrorCode.THROTTLEDOP && waitMs === 0;
-  call.fail(callFailure({ code, message, path, retryAfterMs: isThrottled ? retryAfterMs : waitMs }));
+  call.fail(callFailure({ code, message, path, retryAfterMs: waitMs }));
 }

@@ -233,6 +233,7 @@ export class FakeEngine implements EngineApi {
   }
 
   policyZxid = 0;
+  appliedZxid = 0;
   clusterId = '';
 
   diagnosis: DiagnosisApi = {

@@ -1,5 +1,5 @@
 import type { Caller } from '@grove/engine';
-import type { CallFailure } from '../grpc/grpc-call';
+import type { CallFailure, ErrorVerdict } from '../grpc/grpc-call';
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
@@ -21,11 +21,11 @@ export function decodeOpening(bytes: Buffer): { readonly path: string; readonly 
   };
 }
 
-export function encodeFailure({ code, details, status, retryAfterMs = 0 }: CallFailure): Buffer {
-  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status), retryAfterMs]));
+export function encodeFailure({ code, details, status, verdict }: CallFailure): Buffer {
+  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status), verdict]));
 }
 
 export function decodeFailure(bytes: Buffer): CallFailure {
-  const [code, details, status, retryAfterMs] = JSON.parse(bytes.toString()) as [number, string, string | null, number];
-  return { code, details, ...(status !== null && { status: Buffer.from(status, 'base64') }), ...(retryAfterMs > 0 && { retryAfterMs }) };
+  const [code, details, status, verdict] = JSON.parse(bytes.toString()) as [number, string, string | null, ErrorVerdict | null];
+  return { code, details, ...(status !== null && { status: Buffer.from(status, 'base64') }), ...(verdict !== null && { verdict }) };
 }

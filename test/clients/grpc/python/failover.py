@@ -3,9 +3,7 @@
 Usage: failover.py HOST:PORT[,HOST:PORT...] PROTO_DIRECTORY PATH. See ../failover.test.ts for the output.
 """
 
-import itertools
 import os
-import random
 import secrets
 import sys
 import threading
@@ -14,11 +12,9 @@ import traceback
 from pathlib import Path
 
 import grpc
-from google.rpc.error_details_pb2 import ErrorInfo, RetryInfo
 from grove.v1 import coordination_pb2, recipe_pb2
 from grove.v1.coordination_pb2_grpc import CoordinationServiceStub
 from grove.v1.recipe_pb2_grpc import RecipeServiceStub
-from grpc_status import rpc_status
 
 DEADLINE = 1.5
 
@@ -37,10 +33,6 @@ def open_channel(target, service_config):
     ])
 
 
-RETRYABLE_REASONS = {"CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP"}
-RETRYABLE_STATUSES = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL"}
-
-
 class Connection:
     """A channel that is replaced after a failure. Each thread needs its own Connection."""
 
@@ -51,41 +43,34 @@ class Connection:
     def call(self, attempt):
         """Repeats attempt(channel), which must set a deadline and always send the same request."""
         give_up = time.monotonic() + 30
-        for failures in itertools.count():
+        while True:
             try:
                 return attempt(self.channel)
             except grpc.RpcError as error:
+                self.recover(error)
                 if time.monotonic() > give_up:
                     raise
-                self.recover(error, failures)
 
-    def recover(self, error, failures):
+    def recover(self, error):
         """Prepares the next attempt, or raises the error if it must not be retried."""
-        info, retry = ErrorInfo(), RetryInfo()
-        status = rpc_status.from_call(error)
-        for detail in status.details if status else []:
-            detail.Unpack(info) or detail.Unpack(retry)
-        retryable = info.reason in RETRYABLE_REASONS if info.reason else error.code().name in RETRYABLE_STATUSES
-        if not retryable or info.metadata.get("retryable") == "false":
+        trailers = dict(error.trailing_metadata() or ())
+        if "grove-error" in trailers and "grove-retry-after-ms" not in trailers:
             raise error
-        if info.reason == "THROTTLEDOP":
-            time.sleep(retry.retry_delay.ToMilliseconds() / 1000)
-        else:
-            self.channel.close()
-            self.channel = self.open()
-        time.sleep(random.uniform(0.5, 1) * min(1, 0.1 * 2 ** min(failures, 4)))
+        self.channel.close()
+        time.sleep(int(trailers.get("grove-retry-after-ms", 100)) / 1000)
+        self.channel = self.open()
 
 
 def report(line):
     os.write(sys.stdout.fileno(), f"{line}\n".encode())
 
 
-def hold(connection, request, deadline):
+def hold(connection, request):
     """Calls Hold once. Returns the response and the time until which the lock is valid."""
 
     def attempt(channel):
         sent = time.monotonic()
-        response = RecipeServiceStub(channel).Hold(request, timeout=deadline)
+        response = RecipeServiceStub(channel).Hold(request, timeout=DEADLINE)
         return response, sent + response.valid_ms / 1000
 
     response, valid_until = connection.call(attempt)
@@ -97,26 +82,22 @@ def hold(connection, request, deadline):
 
 def renew(connection, request, valid_until):
     while True:
-        _, extended = hold(connection, request, DEADLINE)
+        response, extended = hold(connection, request)
         report("renewal" if time.monotonic() < valid_until else "lapse")
         valid_until = extended
-        time.sleep(1)
+        time.sleep(response.next_call_ms / 1000)
 
 
-def write(connection, path, lock_node):
+def write(connection, path, lock_session_id):
     while True:
-        request = coordination_pb2.MultiRequest(
-            parts=[{"check": {"path": lock_node}}, {"set_data": {"path": path}}],
-            call={"request_id": os.urandom(16)},
-        )
-        response = connection.call(lambda channel: CoordinationServiceStub(channel).Multi(request, timeout=DEADLINE))
+        request = coordination_pb2.SetDataRequest(path=path, call={"request_id": os.urandom(16), "lock_session_id": lock_session_id})
+        response = connection.call(lambda channel: CoordinationServiceStub(channel).SetData(request, timeout=DEADLINE))
         report(f"write {response.zxid}")
         time.sleep(0.1)
 
 
 def watch(connection, path, started):
     request = coordination_pb2.WatchRequest(path=path, bookmark_interval_ms=500)
-    failures = 0
     while True:
         stream = CoordinationServiceStub(connection.channel).Watch(request)
         try:
@@ -130,11 +111,9 @@ def watch(connection, path, started):
                 for event in response.events:
                     report(f"event {event.zxid}")
                 request.start_cursor = response.cursor
-                failures = 0
                 started.set()
         except grpc.RpcError as error:
-            connection.recover(error, failures)
-            failures += 1
+            connection.recover(error)
 
 
 def read(channel):
@@ -165,13 +144,13 @@ def main():
     start(watch, Connection(target, config), path, started)
     started.wait()
     holder = Connection(target, config)
-    request = recipe_pb2.HoldRequest(path=f"{path}-leader", id=secrets.token_hex(16), election=True)
+    request = recipe_pb2.HoldRequest(path=f"{path}-leader", id=secrets.token_hex(16))
     while True:
-        response, valid_until = hold(holder, request, DEADLINE + 1)
+        response, valid_until = hold(holder, request)
         if response.state == recipe_pb2.HOLD_STATE_HELD:
             break
     start(renew, holder, request, valid_until)
-    start(write, Connection(target, config), path, response.znode)
+    start(write, Connection(target, config), path, response.session_id)
     sys.stdin.read()
     os._exit(0)
 

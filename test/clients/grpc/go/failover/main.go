@@ -11,32 +11,24 @@ import (
 	"fmt"
 	"io"
 	"log"
-	mathrand "math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	_ "google.golang.org/grpc/health" // enables the service config's health checks
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/resolver/manual"
-	"google.golang.org/grpc/status"
 	"grovekeeper.example/grove/grovev1"
 )
 
 const deadline = 1500 * time.Millisecond
-
-var (
-	retryableReasons  = []string{"CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP"}
-	retryableStatuses = []codes.Code{codes.Unavailable, codes.DeadlineExceeded, codes.Canceled, codes.Unknown, codes.Internal}
-)
 
 func openChannel(endpoints []string, serviceConfig string) (*grpc.ClientConn, error) {
 	var state resolver.State
@@ -59,46 +51,31 @@ type connection struct {
 	channel *grpc.ClientConn
 }
 
-// call repeats attempt, which must always send the same request.
-func (c *connection) call(timeout time.Duration, attempt func(context.Context) error) error {
+// call repeats attempt, which must always send the same request, and pass the option on to the stub.
+func (c *connection) call(attempt func(context.Context, grpc.CallOption) error) error {
 	giveUp := time.Now().Add(30 * time.Second)
-	for failures := 0; ; failures++ {
-		ctx, cancel := context.WithTimeout(context.Background(), timeout)
-		err := attempt(ctx)
+	for {
+		var trailers metadata.MD
+		ctx, cancel := context.WithTimeout(context.Background(), deadline)
+		err := attempt(ctx, grpc.Trailer(&trailers))
 		cancel()
-		if err == nil || time.Now().After(giveUp) || !c.recover(err, failures) {
+		if err == nil || !c.recover(trailers) || time.Now().After(giveUp) {
 			return err
 		}
 	}
 }
 
 // recover prepares the next attempt, or returns false if the error must not be retried.
-func (c *connection) recover(err error, failures int) bool {
-	var info *errdetails.ErrorInfo
-	var retry *errdetails.RetryInfo
-	for _, detail := range status.Convert(err).Details() {
-		switch detail := detail.(type) {
-		case *errdetails.ErrorInfo:
-			info = detail
-		case *errdetails.RetryInfo:
-			retry = detail
-		}
-	}
-	retryable := slices.Contains(retryableStatuses, status.Code(err))
-	if info != nil {
-		retryable = slices.Contains(retryableReasons, info.Reason) && info.Metadata["retryable"] != "false"
-	}
-	if !retryable {
+func (c *connection) recover(trailers metadata.MD) bool {
+	delayMs := 100
+	if delay := trailers.Get("grove-retry-after-ms"); delay != nil {
+		delayMs, _ = strconv.Atoi(delay[0])
+	} else if trailers.Get("grove-error") != nil {
 		return false
 	}
-	if info.GetReason() == "THROTTLEDOP" {
-		time.Sleep(retry.GetRetryDelay().AsDuration())
-	} else {
-		c.channel.Close()
-		c.channel = c.open()
-	}
-	backoff := min(time.Second, 100*time.Millisecond<<min(failures, 4))
-	time.Sleep(backoff/2 + mathrand.N(backoff/2))
+	c.channel.Close()
+	time.Sleep(time.Duration(delayMs) * time.Millisecond)
+	c.channel = c.open()
 	return true
 }
 
@@ -109,11 +86,11 @@ func check(err error) {
 }
 
 // hold calls Hold once. It returns the response and the time until which the lock is valid.
-func hold(c *connection, request *grovev1.HoldRequest, timeout time.Duration) (response *grovev1.HoldResponse, validUntil time.Time) {
+func hold(c *connection, request *grovev1.HoldRequest) (response *grovev1.HoldResponse, validUntil time.Time) {
 	var sent time.Time
-	check(c.call(timeout, func(ctx context.Context) (err error) {
+	check(c.call(func(ctx context.Context, trailers grpc.CallOption) (err error) {
 		sent = time.Now()
-		response, err = grovev1.NewRecipeServiceClient(c.channel).Hold(ctx, request)
+		response, err = grovev1.NewRecipeServiceClient(c.channel).Hold(ctx, request, trailers)
 		return err
 	}))
 	if response.State == grovev1.HoldState_HOLD_STATE_LOST {
@@ -124,31 +101,26 @@ func hold(c *connection, request *grovev1.HoldRequest, timeout time.Duration) (r
 }
 
 func renew(c *connection, request *grovev1.HoldRequest, validUntil time.Time) {
-	for ; ; time.Sleep(time.Second) {
-		_, extended := hold(c, request, deadline)
+	for {
+		response, extended := hold(c, request)
 		if time.Now().Before(validUntil) {
 			fmt.Println("renewal")
 		} else {
 			fmt.Println("lapse")
 		}
 		validUntil = extended
+		time.Sleep(time.Duration(response.NextCallMs) * time.Millisecond)
 	}
 }
 
-func write(c *connection, path, lockNode string) {
+func write(c *connection, path string, lockSessionID int64) {
 	for ; ; time.Sleep(100 * time.Millisecond) {
 		requestID := make([]byte, 16)
 		rand.Read(requestID)
-		request := &grovev1.MultiRequest{
-			Parts: []*grovev1.MultiPart{
-				{Operation: &grovev1.MultiPart_Check{Check: &grovev1.CheckRequest{Path: lockNode}}},
-				{Operation: &grovev1.MultiPart_SetData{SetData: &grovev1.SetDataRequest{Path: path}}},
-			},
-			Call: &grovev1.CallOptions{RequestId: requestID},
-		}
-		var response *grovev1.MultiResponse
-		check(c.call(deadline, func(ctx context.Context) (err error) {
-			response, err = grovev1.NewCoordinationServiceClient(c.channel).Multi(ctx, request)
+		request := &grovev1.SetDataRequest{Path: path, Call: &grovev1.CallOptions{RequestId: requestID, LockSessionId: lockSessionID}}
+		var response *grovev1.SetDataResponse
+		check(c.call(func(ctx context.Context, trailers grpc.CallOption) (err error) {
+			response, err = grovev1.NewCoordinationServiceClient(c.channel).SetData(ctx, request, trailers)
 			return err
 		}))
 		fmt.Println("write", response.Zxid)
@@ -157,10 +129,11 @@ func write(c *connection, path, lockNode string) {
 
 func watch(c *connection, path string, started func()) {
 	request := &grovev1.WatchRequest{Path: path, BookmarkIntervalMs: 500}
-	for failures := 0; ; failures++ {
+	for {
+		var trailers metadata.MD
 		ctx, cancel := context.WithCancel(context.Background())
 		watchdog := time.AfterFunc(deadline, cancel)
-		stream, err := grovev1.NewCoordinationServiceClient(c.channel).Watch(ctx, request)
+		stream, err := grovev1.NewCoordinationServiceClient(c.channel).Watch(ctx, request, grpc.Trailer(&trailers))
 		for err == nil {
 			var response *grovev1.WatchResponse
 			if response, err = stream.Recv(); err != nil {
@@ -171,13 +144,12 @@ func watch(c *connection, path string, started func()) {
 				fmt.Println("event", event.Zxid)
 			}
 			request.StartCursor = response.Cursor
-			failures = 0
 			started()
 			watchdog.Reset(deadline)
 		}
 		watchdog.Stop()
 		cancel()
-		if !c.recover(err, failures) {
+		if !c.recover(trailers) {
 			log.Fatal(err)
 		}
 	}
@@ -211,12 +183,12 @@ func main() {
 	go watch(&connection{open, open()}, path, sync.OnceFunc(func() { close(started) }))
 	<-started
 	holder := &connection{open, open()}
-	request := &grovev1.HoldRequest{Path: path + "-leader", Id: rand.Text(), Election: true}
-	response, validUntil := hold(holder, request, deadline+time.Second)
+	request := &grovev1.HoldRequest{Path: path + "-leader", Id: rand.Text()}
+	response, validUntil := hold(holder, request)
 	for response.State != grovev1.HoldState_HOLD_STATE_HELD {
-		response, validUntil = hold(holder, request, deadline+time.Second)
+		response, validUntil = hold(holder, request)
 	}
 	go renew(holder, request, validUntil)
-	go write(&connection{open, open()}, path, response.Znode)
+	go write(&connection{open, open()}, path, response.SessionId)
 	io.Copy(io.Discard, os.Stdin)
 }

@@ -3,7 +3,7 @@ package grovekeeper;
 import grove.v1.Recipe.HoldKind;
 import grove.v1.Recipe.HoldRequest;
 
-/** Determines who may hold a lock at the same time. All users of a path need the same kind, or READ and WRITE. */
+/** Determines who may hold a lock at the same time. Different kinds on one path wait for each other. */
 public final class LockKind {
     /** One holder. */
     public static final LockKind EXCLUSIVE = new LockKind(HoldKind.HOLD_KIND_EXCLUSIVE, 0);

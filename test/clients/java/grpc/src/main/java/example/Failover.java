@@ -3,10 +3,7 @@ package example;
 import static example.GroveConnection.DEADLINE_MS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import grove.v1.Coordination.CheckRequest;
 import grove.v1.Coordination.ExistsRequest;
-import grove.v1.Coordination.MultiPart;
-import grove.v1.Coordination.MultiRequest;
 import grove.v1.Coordination.SetDataRequest;
 import grove.v1.Coordination.WatchRequest;
 import grove.v1.Coordination.WatchResponse;
@@ -45,10 +42,10 @@ public final class Failover {
         start(() -> watch(connect.get(), path, started));
         started.await();
         GroveConnection holder = connect.get();
-        var request = HoldRequest.newBuilder().setPath(path + "-leader").setId(UUID.randomUUID().toString()).setElection(true);
+        var request = HoldRequest.newBuilder().setPath(path + "-leader").setId(UUID.randomUUID().toString());
         Grant grant = acquire(holder, request);
         start(() -> renew(holder, request, grant.validUntil()));
-        start(() -> write(connect.get(), path, grant.response().getZnode()));
+        start(() -> write(connect.get(), path, grant.response().getSessionId()));
         System.in.readAllBytes();
         System.exit(0);
     }
@@ -66,11 +63,10 @@ public final class Failover {
         thread.start();
     }
 
-    private static Grant hold(GroveConnection grove, HoldRequest.Builder request, long deadlineMs)
-            throws GroveException, InterruptedException {
+    private static Grant hold(GroveConnection grove, HoldRequest.Builder request) throws GroveException, InterruptedException {
         Grant grant = grove.call((channel, options) -> {
             long sent = System.nanoTime();
-            var response = RecipeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineMs, MILLISECONDS).hold(request.build());
+            var response = RecipeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_MS, MILLISECONDS).hold(request.build());
             return new Grant(response, sent + MILLISECONDS.toNanos(response.getValidMs()));
         });
         if (grant.response().getState() == HoldState.HOLD_STATE_LOST) {
@@ -82,7 +78,7 @@ public final class Failover {
 
     private static Grant acquire(GroveConnection grove, HoldRequest.Builder request) throws GroveException, InterruptedException {
         while (true) {
-            Grant grant = hold(grove, request, DEADLINE_MS + 1_000);
+            Grant grant = hold(grove, request);
             if (grant.response().getState() == HoldState.HOLD_STATE_HELD) {
                 return grant;
             }
@@ -92,21 +88,19 @@ public final class Failover {
     private static Void renew(GroveConnection grove, HoldRequest.Builder request, long validUntil)
             throws GroveException, InterruptedException {
         while (true) {
-            Grant grant = hold(grove, request, DEADLINE_MS);
+            Grant grant = hold(grove, request);
             System.out.println(System.nanoTime() - validUntil < 0 ? "renewal" : "lapse");
             validUntil = grant.validUntil();
-            Thread.sleep(1_000);
+            Thread.sleep(grant.response().getNextCallMs());
         }
     }
 
-    private static Void write(GroveConnection grove, String path, String lockNode) throws GroveException, InterruptedException {
-        var request = MultiRequest.newBuilder()
-                .addParts(MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(lockNode)))
-                .addParts(MultiPart.newBuilder().setSetData(SetDataRequest.newBuilder().setPath(path)));
+    private static Void write(GroveConnection grove, String path, long lockSessionId) throws GroveException, InterruptedException {
+        var request = SetDataRequest.newBuilder().setPath(path);
         while (true) {
             var response = grove.call((channel, options) -> CoordinationServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(DEADLINE_MS, MILLISECONDS)
-                    .multi(request.setCall(options).build()));
+                    .setData(request.setCall(options.toBuilder().setLockSessionId(lockSessionId)).build()));
             System.out.println("write " + response.getZxid());
             Thread.sleep(100);
         }
@@ -114,7 +108,7 @@ public final class Failover {
 
     private static Void watch(GroveConnection grove, String path, CountDownLatch started) throws GroveException, InterruptedException {
         var request = WatchRequest.newBuilder().setPath(path).setBookmarkIntervalMs(500);
-        for (int failures = 0; ; failures++) {
+        while (true) {
             var stream = CoordinationServiceGrpc.newBlockingV2Stub(grove.channel()).watch(request.build());
             GroveException error;
             try {
@@ -122,7 +116,6 @@ public final class Failover {
                     WatchResponse response = stream.read(DEADLINE_MS, MILLISECONDS);
                     response.getEventsList().forEach(event -> System.out.println("event " + event.getZxid()));
                     request.setStartCursor(response.getCursor());
-                    failures = 0;
                     started.countDown();
                 }
             } catch (TimeoutException silence) {
@@ -131,7 +124,7 @@ public final class Failover {
             } catch (StatusException failure) {
                 error = GroveException.from(failure.getStatus().asRuntimeException(failure.getTrailers()));
             }
-            if (!grove.recover(error, failures)) {
+            if (!grove.recover(error)) {
                 throw error;
             }
         }

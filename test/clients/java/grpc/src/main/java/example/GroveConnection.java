@@ -86,13 +86,13 @@ public final class GroveConnection implements AutoCloseable {
         CallOptions options = CallOptions.newBuilder().setRequestId(ByteString.copyFrom(requestId)).build();
         long giveUp = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CALL_TIMEOUT_MS);
         boolean mayApply = false;
-        for (int failures = 0; ; failures++) {
+        while (true) {
             try {
                 return attempt.apply(channel(), options);
             } catch (StatusRuntimeException failure) {
                 GroveException error = GroveException.from(failure);
                 mayApply |= error.mayApply();
-                if (System.nanoTime() - giveUp > 0 || !recover(error, failures)) {
+                if (System.nanoTime() - giveUp > 0 || !recover(error)) {
                     throw mayApply && !error.isDefinite() ? error.asUnknownOutcome() : error;
                 }
             }
@@ -100,18 +100,13 @@ public final class GroveConnection implements AutoCloseable {
     }
 
     /** Prepares the next attempt, or returns false if the error must not be retried. */
-    public boolean recover(GroveException error, int failures) throws InterruptedException {
+    public boolean recover(GroveException error) throws InterruptedException {
         if (!error.isRetryable()) {
             return false;
         }
-        if (error.name().equals("THROTTLEDOP")) {
-            Thread.sleep(error.retryAfterMs());
-        } else {
-            channel.shutdownNow();
-            channel = open.get();
-        }
-        long backoffMs = Math.min(1_000, 100 << Math.min(failures, 4));
-        Thread.sleep(random.nextLong(backoffMs / 2, backoffMs));
+        channel.shutdownNow();
+        Thread.sleep(error.retryAfterMs());
+        channel = open.get();
         return true;
     }
 
