@@ -190,6 +190,9 @@ export interface WatchCall {
   readonly withPreviousData?: boolean;
   /** Maximum interval between responses, even without events. 0 or absent selects the default. */
   readonly bookmarkIntervalMs?: number;
+  /** Sends the current znodes before their changes, down to `maxDepth` levels below the path (0 or absent for all). */
+  readonly initialState?: boolean;
+  readonly maxDepth?: number;
   /** Allows the stream on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
   /** A session whose identities are also used for authorization. 0 or absent means no session. */

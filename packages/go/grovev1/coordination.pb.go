@@ -7070,10 +7070,11 @@ type WatchEvent struct {
 	Type EventType `protobuf:"varint,1,opt,name=type,proto3,enum=grove.v1.EventType" json:"type,omitempty"`
 	// The path of the znode that changed.
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
-	// The zxid of the change.
+	// The zxid of the change. With `initial_state`, a znode that is sent as part of the state is a NODE_CREATED event with
+	// the zxid at which it was read.
 	Zxid int64 `protobuf:"varint,3,opt,name=zxid,proto3" json:"zxid,omitempty"`
-	// An opaque position for resuming after this event. It is always set on Watch streams. On the Session stream, it is
-	// set if the events of one zxid span several frames, or with SessionRequest.event_cursors.
+	// An opaque position for resuming after this event. It is set on Watch streams without `initial_state`. On the Session
+	// stream, it is set if the events of one zxid span several frames, or with SessionRequest.event_cursors.
 	Cursor []byte `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// The new data, if requested and the znode was created or updated.
 	Data []byte `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`
@@ -7283,8 +7284,8 @@ type Bookmark struct {
 	Zxid int64 `protobuf:"varint,1,opt,name=zxid,proto3" json:"zxid,omitempty"`
 	// An opaque position for resuming after this bookmark.
 	Cursor []byte `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// True if the access policy or the ACL of a watched znode may have changed. A client that caches watched znodes must
-	// then read them again, because the server does not deliver events for znodes that the client is not allowed to read.
+	// True if a change of an ACL or of the access policy may have changed which znodes the session can read. A client that
+	// caches watched znodes must then read them again, because the server delivers no events for unreadable znodes.
 	AccessChanged bool `protobuf:"varint,3,opt,name=access_changed,json=accessChanged,proto3" json:"access_changed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7408,7 +7409,7 @@ type WatchRequest struct {
 	// Also watch all descendants.
 	Recursive bool `protobuf:"varint,2,opt,name=recursive,proto3" json:"recursive,omitempty"`
 	// A cursor from an earlier stream, after which the watch resumes. If empty, the watch starts at the current state.
-	// Fails with COMPACTED if the events after the cursor are no longer retained.
+	// Without `initial_state`, the watch fails with COMPACTED if the events after the cursor are no longer retained.
 	StartCursor []byte `protobuf:"bytes,3,opt,name=start_cursor,json=startCursor,proto3" json:"start_cursor,omitempty"`
 	// The event types to report; empty for all types that the mode supports.
 	Types []EventType `protobuf:"varint,4,rep,packed,name=types,proto3,enum=grove.v1.EventType" json:"types,omitempty"`
@@ -7421,6 +7422,19 @@ type WatchRequest struct {
 	// contact with its leader. After two or three intervals without a response, resume on another replica from the last
 	// cursor.
 	BookmarkIntervalMs int32 `protobuf:"varint,7,opt,name=bookmark_interval_ms,json=bookmarkIntervalMs,proto3" json:"bookmark_interval_ms,omitempty"`
+	// Send the current znodes, and then their changes. The caller keeps a map from path to znode, and for each response:
+	// 1. removes the entries whose paths start with one of `clear_prefixes`;
+	// 2. removes the path of each NODE_DELETED event, and stores the data and Stat of every other event, in order;
+	// 3. publishes the map if `consistent` is true.
+	// To resume, keep the map and send the same request with the last `cursor`. The watch never fails with COMPACTED: if it
+	// cannot resume, it clears the map and sends the znodes again.
+	//
+	// The map holds the znodes that GetSubtree returns as readable, and follows changes of ACLs and of the access policy.
+	// The watch fails with NOAUTH if the caller cannot read `path`. A Stat is not sent again if only the znode's children or
+	// ACL change. Implies `with_data`, and excludes `types` and `with_previous_data`.
+	InitialState bool `protobuf:"varint,8,opt,name=initial_state,json=initialState,proto3" json:"initial_state,omitempty"`
+	// The number of levels to watch below `path`; 0 for all. Requires `initial_state` and `recursive`.
+	MaxDepth int32 `protobuf:"varint,9,opt,name=max_depth,json=maxDepth,proto3" json:"max_depth,omitempty"`
 	// Call options, such as the session and the zxid that the replica must have reached.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -7506,6 +7520,20 @@ func (x *WatchRequest) GetBookmarkIntervalMs() int32 {
 	return 0
 }
 
+func (x *WatchRequest) GetInitialState() bool {
+	if x != nil {
+		return x.InitialState
+	}
+	return false
+}
+
+func (x *WatchRequest) GetMaxDepth() int32 {
+	if x != nil {
+		return x.MaxDepth
+	}
+	return 0
+}
+
 func (x *WatchRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -7523,6 +7551,12 @@ type WatchResponse struct {
 	Zxid int64 `protobuf:"varint,2,opt,name=zxid,proto3" json:"zxid,omitempty"`
 	// An opaque position. Pass it as `start_cursor` to resume after this response.
 	Cursor []byte `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	// With `initial_state`: before applying `events`, remove every znode whose path starts with one of these strings. "/"
+	// clears the map, because the state is sent from the beginning. "/a/" means that the caller lost access below /a.
+	ClearPrefixes []string `protobuf:"bytes,4,rep,name=clear_prefixes,json=clearPrefixes,proto3" json:"clear_prefixes,omitempty"`
+	// With `initial_state`: after this response, the map equals the watched znodes as of `zxid`. False while the state is
+	// incomplete, and in the middle of a multi. Responses that only report progress repeat the value.
+	Consistent bool `protobuf:"varint,5,opt,name=consistent,proto3" json:"consistent,omitempty"`
 	// The cluster ID. It is sent once per stream, in the first response after the replica knows the ID,
 	// and is encoded before the other fields.
 	ClusterId     *string `protobuf:"bytes,15,opt,name=cluster_id,json=clusterId,proto3,oneof" json:"cluster_id,omitempty"`
@@ -7579,6 +7613,20 @@ func (x *WatchResponse) GetCursor() []byte {
 		return x.Cursor
 	}
 	return nil
+}
+
+func (x *WatchResponse) GetClearPrefixes() []string {
+	if x != nil {
+		return x.ClearPrefixes
+	}
+	return nil
+}
+
+func (x *WatchResponse) GetConsistent() bool {
+	if x != nil {
+		return x.Consistent
+	}
+	return false
 }
 
 func (x *WatchResponse) GetClusterId() string {
@@ -8691,7 +8739,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x0eaccess_changed\x18\x03 \x01(\bR\raccessChanged\"Q\n" +
 	"\fSessionEnded\x12'\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x13.grove.v1.ErrorCodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xb6\x02\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xf8\x02\n" +
 	"\fWatchRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1c\n" +
 	"\trecursive\x18\x02 \x01(\bR\trecursive\x12!\n" +
@@ -8699,12 +8747,18 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x05types\x18\x04 \x03(\x0e2\x13.grove.v1.EventTypeR\x05types\x12\x1b\n" +
 	"\twith_data\x18\x05 \x01(\bR\bwithData\x12,\n" +
 	"\x12with_previous_data\x18\x06 \x01(\bR\x10withPreviousData\x120\n" +
-	"\x14bookmark_interval_ms\x18\a \x01(\x05R\x12bookmarkIntervalMs\x12)\n" +
-	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x9c\x01\n" +
+	"\x14bookmark_interval_ms\x18\a \x01(\x05R\x12bookmarkIntervalMs\x12#\n" +
+	"\rinitial_state\x18\b \x01(\bR\finitialState\x12\x1b\n" +
+	"\tmax_depth\x18\t \x01(\x05R\bmaxDepth\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xe3\x01\n" +
 	"\rWatchResponse\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.grove.v1.WatchEventR\x06events\x12\x12\n" +
 	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\x12\x16\n" +
-	"\x06cursor\x18\x03 \x01(\fR\x06cursor\x12\"\n" +
+	"\x06cursor\x18\x03 \x01(\fR\x06cursor\x12%\n" +
+	"\x0eclear_prefixes\x18\x04 \x03(\tR\rclearPrefixes\x12\x1e\n" +
+	"\n" +
+	"consistent\x18\x05 \x01(\bR\n" +
+	"consistent\x12\"\n" +
 	"\n" +
 	"cluster_id\x18\x0f \x01(\tH\x00R\tclusterId\x88\x01\x01B\r\n" +
 	"\v_cluster_id\"3\n" +

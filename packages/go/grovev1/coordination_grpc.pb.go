@@ -143,7 +143,8 @@ type CoordinationServiceClient interface {
 	RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, opts ...grpc.CallOption) (*RemoveQuotaResponse, error)
 	// ListQuotas lists quotas and their usage. Requires READ on /zookeeper/quota. Errors: NOAUTH.
 	ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error)
-	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. If the replica
+	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. With
+	// `initial_state`, it first sends the current znodes, so that the caller can keep a copy of them. If the replica
 	// has no leader for longer than an election takes, the stream ends with UNAVAILABLE (CONNECTIONLOSS). The client
 	// should then resume on another replica from the last cursor. The stream ends with AUTHFAILED when the caller's bearer
 	// token expires; resume it in the same way, with a new token.
@@ -503,7 +504,8 @@ type CoordinationServiceServer interface {
 	RemoveQuota(context.Context, *RemoveQuotaRequest) (*RemoveQuotaResponse, error)
 	// ListQuotas lists quotas and their usage. Requires READ on /zookeeper/quota. Errors: NOAUTH.
 	ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error)
-	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. If the replica
+	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. With
+	// `initial_state`, it first sends the current znodes, so that the caller can keep a copy of them. If the replica
 	// has no leader for longer than an election takes, the stream ends with UNAVAILABLE (CONNECTIONLOSS). The client
 	// should then resume on another replica from the last cursor. The stream ends with AUTHFAILED when the caller's bearer
 	// token expires; resume it in the same way, with a new token.

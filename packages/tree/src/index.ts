@@ -3,6 +3,7 @@ export { Feature, FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST, OPERATION_LEVELS } fr
 export { UnsupportedSnapshotFormatError, checkSnapshotFormat, summaryOf } from './snapshot/snapshot-format';
 export type { SnapshotSummary } from './snapshot/snapshot-format';
 export { SnapshotLoader } from './snapshot-loader';
+export type { ResolvedPrincipal } from './policy/principals';
 export { Tree } from './tree';
 export type { ImportView } from './imports/import-view';
 export type { HistoryView } from './state/change-history';

@@ -14,6 +14,7 @@ import { ImportView } from './imports/import-view';
 import { writeUtf8 } from './memory/utf8';
 import { ValueRing } from './memory/value-ring';
 import { Field, NumberField } from './memory/znode-columns';
+import { AccessChanges } from './operations/access-changes';
 import { AccessCheck, Permission } from './operations/access-check';
 import { AccessOperations } from './operations/access-operations';
 import { AnswerEncoder } from './operations/answer-encoder';
@@ -79,6 +80,7 @@ const INT32_MAX = 0x7fffffff;
  */
 export class Tree {
   readonly callers: CallerViews;
+  readonly accessChanges: AccessChanges;
   /** Audit settings, which are not replicated. The auditor receives denied reads, and the writes applied while auditing is enabled. */
   readonly audit: OperationAudit;
   readonly imports: ImportView;
@@ -115,7 +117,8 @@ export class Tree {
     this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules, state);
     this.commands = new CommandExecutor(state, this.access);
     this.sessionEntries = new SessionExecutor(state, this.decoder, this.commands);
-    this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder);
+    this.accessChanges = new AccessChanges(state.store.acls);
+    this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder, this.accessChanges);
     this.quotaOperations = new QuotaOperations(state.store, state.quotas, this.access, this.commands, this.encoder);
     this.reader = new Reader(
       state,
@@ -329,7 +332,7 @@ export class Tree {
   }
 
   /** Returns a znode's zxids and ACL ID for restoring watches, or null if it does not exist. */
-  lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null {
+  lookup(path: string): Readonly<Record<'czxid' | 'mzxid' | 'pzxid' | 'acl' | 'childCount', number>> | null {
     const row = this.rowOf(path);
     const { columns } = this.state.store;
     if (row === 0) {
@@ -340,6 +343,7 @@ export class Tree {
       mzxid: columns.getNumber(row, NumberField.mzxid),
       pzxid: columns.getNumber(row, NumberField.pzxid),
       acl: columns.get(row, Field.acl),
+      childCount: columns.get(row, Field.childCount),
     };
   }
 

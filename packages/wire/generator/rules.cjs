@@ -97,6 +97,8 @@ exports.omittedIfZero = [
   ...['peer.Probe.joinsOnly', 'peer.PeerHello.featureLevelMin', 'peer.Progress.receivedMessages', 'peer.DigestSamples.hasOlderVoter'],
   ...['Member.observer', 'Member.replaced', 'ChangeMembersResponse.dryRun'],
   ...fieldsOf('ChangeMembersRequest', 'featureLevel', 'observing', 'promoting', 'replacing'),
+  ...fieldsOf('WatchRequest', 'initialState', 'maxDepth'),
+  ...fieldsOf('WatchResponse', 'clearPrefixes', 'consistent'),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
   ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies', 'RestoreRequest.allowPartial'],
   ...['SessionDetails.clientName', 'SessionDetails.identities', 'TrafficShare.clientName'],

@@ -68,8 +68,10 @@ test('P2 requests after a credential wait for its verification, and earlier requ
 
 test.each<[string, Operation, number]>([
   ['a policy change', set(POLICY_PATH, policyOf([ALL, HIDDEN])), 1],
-  ['an ACL change of a watched znode', { type: 'setAcl', path: '/app/a', acl: OPEN, aversion: null }, 1],
-  ['an ACL change elsewhere', { type: 'setAcl', path: '/other', acl: OPEN, aversion: null }, 0],
+  ["a change of another caller's rules", set(POLICY_PATH, policyOf([ALL, { ...HIDDEN, who: 'x509:CN=other' }])), 0],
+  ['an ACL change that hides a watched znode', { type: 'setAcl', path: '/app/a', acl: POLICY_ACL, aversion: null }, 1],
+  ['an ACL change that keeps a watched znode readable', { type: 'setAcl', path: '/app/a', acl: OPEN, aversion: null }, 0],
+  ['an ACL change elsewhere', { type: 'setAcl', path: '/other', acl: POLICY_ACL, aversion: null }, 0],
   ['a write', set('/app/a'), 0],
 ])(
   '%s is reported as an access change only if it can hide events, both live and after the session moves to another replica',

@@ -4,7 +4,7 @@ import { END_OF_ZXID, POLICY_PATH, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../connections/session-watcher';
 import type { Context } from '../context';
 import { SharedEvents } from '../watches/encoded-events';
-import { isVisible, mayReceive } from '../watches/event-visibility';
+import { changesReadAccess, isVisible, mayReceive } from '../watches/event-visibility';
 
 /** Per-tick limits on changes examined, events sent and bytes sent. */
 export const CHANGES_PER_TURN = 2_000;
@@ -32,7 +32,7 @@ export function createWatchTable(context: Context): WatchTable<SessionWatcher> {
  *
  * READ permission is checked against the ACL at the time of the change: the znode's own ACL, or the parent's for a child event. As in
  * ZooKeeper, a one-shot watch is consumed even if its event is suppressed. A change to the access policy or an ACL can hide events, so
- * affected watchers receive a bookmark (a progress notification) with `access_changed` set.
+ * watchers whose READ permission changes receive a bookmark (a progress notification) with `access_changed` set.
  *
  * An entry with many events is delivered over several ticks. During that time (`isPending`), no entry is applied and no session is
  * answered, so no client sees the entry before its events (P6). If the entry has several changes, each event carries a cursor for resuming
@@ -136,7 +136,7 @@ export class EventDispatch {
       this.change = history.at(this.position);
       this.shared = null;
       this.position += 1;
-      if (this.change.kind === 'aclChanged' || this.change.path === POLICY_PATH) this.noteAccessChange(this.change.path);
+      if (this.change.kind === 'aclChanged' || this.change.path === POLICY_PATH) this.noteAccessChange(this.change);
       if (!this.context.watches.onChange(this.change, this.deliver, this.isSpent)) return false;
       this.change = null;
     }
@@ -144,10 +144,10 @@ export class EventDispatch {
     return this.position === next && this.closeZxid();
   }
 
-  private noteAccessChange(path: string): void {
-    const isPolicy = path === POLICY_PATH;
-    for (const connection of isPolicy ? this.context.watches.allWatchers() : this.context.watches.watchersOf(path)) {
-      if (!isPolicy && !isVisible(this.context.tree, connection.reader, path, false)) continue;
+  private noteAccessChange(change: ChangeRecord): void {
+    const { tree, watches } = this.context;
+    for (const connection of change.path === POLICY_PATH ? watches.allWatchers() : watches.watchersOf(change.path)) {
+      if (!changesReadAccess(tree, connection.reader, change)) continue;
       this.accessChanged.add(connection);
       this.awaitingBookmark.add(connection);
     }

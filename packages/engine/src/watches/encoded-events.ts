@@ -25,6 +25,10 @@ export class SharedEvent {
     this.valueBytes = detailsBytes(details);
   }
 
+  get hasData(): boolean {
+    return this.details?.data !== undefined;
+  }
+
   appendTo(frame: SessionResponseBuilder, hasCursor: boolean): void {
     if (this.isLarge) frame.event(this.type, this.path, this.change.zxid, this.detailsWith(hasCursor));
     else frame.encodedEvent(this.encoded(hasCursor));

@@ -1,6 +1,6 @@
 import { EventType, Visibility } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
-import { ByteReader, ByteWriter } from '@grove/wire';
+import { ByteReader, ByteWriter, POLICY_PATH } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
 
@@ -24,6 +24,16 @@ export function isVisible(tree: Tree, reader: ReadCaller, path: string, isDataCh
 export function mayReceive(tree: Tree, reader: ReadCaller, change: ChangeRecord, type: EventTypeNumber): boolean {
   const acl = type === EventType.childrenChanged ? change.parentAcl : change.acl;
   return isVisible(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
+}
+
+/** Returns false if a change of the policy or of an ACL is known to have no effect on what the reader can read. */
+export function changesReadAccess(tree: Tree, reader: ReadCaller, { path, zxid, acl }: ChangeRecord): boolean {
+  const { accessChanges, callers } = tree;
+  const principal = callers.principalOf(reader);
+  if (path !== POLICY_PATH)
+    return isVisible(tree, reader, path, false) && accessChanges.couldRead(zxid, principal) !== tree.mayRead(acl, reader);
+  const before = callers.principalBefore(zxid, reader);
+  return before === undefined || accessChanges.changedPaths(before, principal, '/').length > 0;
 }
 
 /** Returns the present ACL of a changed path, and the ACLs that were set after the change. Returns null if there are too many. */
@@ -55,6 +65,18 @@ export function visibleDetails(
   const visibility = valueVisibility(tree, reader, change, laterAclsOf(tree, position, change));
   if (visibility <= Visibility.name) return withoutValues(details);
   return visibility === Visibility.full || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
+}
+
+/** Returns the present value of a znode without what the access policy hides, or null. The caller must have checked the ACL. */
+export function visibleValue(tree: Tree, reader: ReadCaller, path: string): EncodedEventDetails | null {
+  const visibility = tree.callers.visibilityOf(path, reader);
+  const now = visibility > Visibility.name ? tree.currentValue(path) : null;
+  if (now === null) return null;
+  return {
+    data: now.data,
+    stat: visibility === Visibility.full ? now.stat : withoutChildren(now.stat),
+    ...(now.noData && { noData: true }),
+  };
 }
 
 /** Returns the event details with every value marked as absent. */

@@ -5,7 +5,7 @@ import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
 import type { Emit } from './change-events';
 import { detailsBytes } from './event-details';
-import { isVisible, mayReceive, visibleDetails } from './event-visibility';
+import { changesReadAccess, isVisible, mayReceive, visibleDetails } from './event-visibility';
 import { EVENT_WORK, RECORD_WORK, WATCH_WORK } from './replay-limits';
 import type { ReplayBudget } from './replay-limits';
 import type { SetWatches } from './watch-requests';
@@ -23,7 +23,7 @@ export interface MissedChanges {
    */
   readonly replayedOwn: Set<string>;
   readonly replayedBelow: Set<string>;
-  /** True if the access policy or the ACL of a watched znode changed. */
+  /** True if the access policy or the ACL of a watched znode may have changed what the client can read. */
   accessChanged: boolean;
 }
 
@@ -80,11 +80,11 @@ export function* replayMissed(
     if (turn.isSpent) yield;
     const change = history.at(at);
     if (change.kind === 'sequenceAdvanced') continue;
-    if (change.path === POLICY_PATH) missed.accessChanged = true;
+    if (change.path === POLICY_PATH) missed.accessChanged ||= changesReadAccess(tree, reader, change);
     if (!isVisible(tree, reader, change.path, change.kind === 'dataChanged')) continue;
     const { path, zxid } = change;
     if (change.kind === 'aclChanged') {
-      missed.accessChanged ||= own.has(path) || [...persistent.watchersOf(path)].length > 0;
+      missed.accessChanged ||= (own.has(path) || [...persistent.watchersOf(path)].length > 0) && changesReadAccess(tree, reader, change);
       continue;
     }
     if (own.has(path)) {

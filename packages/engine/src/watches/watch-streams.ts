@@ -15,11 +15,12 @@ import type { ReplayClient } from './disk-replay';
 import { SharedEvents } from './encoded-events';
 import { lacksValues } from './event-details';
 import { isVisible, mayReceive } from './event-visibility';
+import { decodeMirrorCursor } from './mirror-cursor';
+import { EVENTS_PER_RESPONSE, RESPONSE_BYTES_MAX } from './replay-limits';
 import { StreamBacklog } from './stream-backlog';
+import { SubtreeMirror } from './subtree-mirror';
+import type { RecordAt } from './subtree-mirror';
 
-/** Maximum events and bytes per response. */
-const EVENTS_PER_RESPONSE = 1000;
-const RESPONSE_BYTES_MAX = 512 * 1024;
 /** Maximum history records examined per tick across all streams, and the minimum number examined for each stream that is served. */
 const RECORDS_PER_TURN = 20_000;
 const RECORDS_PER_STREAM_MIN = 500;
@@ -59,6 +60,8 @@ interface Stream {
   position: number;
   /** Set while the stream reads from disk, because memory lacks its changes or their values. It then does not use `position`. */
   disk: DiskReplay | null;
+  /** Set after a stream with `initialState` has started. It chooses the stream's events, and never reads from disk. */
+  mirror: SubtreeMirror | null;
   /** A read from disk has failed for the changes before this history position, so their missing values are marked absent. */
   valuesGoneBefore: number;
   /** The history position of the first change after the stream has started. */
@@ -132,6 +135,7 @@ export class WatchStreams {
       requestedValues,
       position: -1,
       disk: null,
+      mirror: null,
       valuesGoneBefore: 0,
       liveFrom: 0,
       zxid: 0,
@@ -154,15 +158,13 @@ export class WatchStreams {
     this.streamsByIdentity.set(stream.identity, ownStreams + 1);
     this.bytes += stream.bytes;
     this.idleUntilMs = 0;
-    if (requestedValues !== 0) this.context.values.activate();
+    if (requestedValues !== 0 || call.initialState === true) this.context.values.activate();
     this.context.commits.onWatch();
     // A session just created on another replica may not be known here yet.
     const { sessionId = 0, allowReadOnly = false } = call;
     const knowsSession = sessionId === 0 || this.context.tree.session(sessionId) !== undefined;
-    const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
-    if (!this.context.tree.isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
-    else if (call.startCursor.length > 0 && cursor === null)
-      this.fail(stream, ErrorCode.BADARGUMENTS, 'the start cursor of the watch is not valid');
+    const fault = faultOf(call, this.context.tree);
+    if (fault !== null) this.fail(stream, ErrorCode.BADARGUMENTS, fault);
     else {
       const requiredZxid = requiredZxidOf(call);
       // If the call has a session but no zxid or cursor, catch up first: the session may have seen newer state on another replica (P4).
@@ -195,7 +197,7 @@ export class WatchStreams {
     const refusal = authResult.ok ? authenticator.refusalOf(reader) : null;
     if (!authResult.ok) this.fail(stream, authResult.code, authResult.message);
     else if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
-    else if (isVisible(this.context.tree, reader, call.path, false)) return true;
+    else if (isVisible(this.context.tree, reader, call.path, false) && stream.mirror?.isRefused !== true) return true;
     else {
       authenticator.record('watch', reader, ErrorCode.NOAUTH, call.path);
       this.fail(stream, ErrorCode.NOAUTH, '');
@@ -209,22 +211,23 @@ export class WatchStreams {
 
   private start(stream: Stream, nowMs: number): void {
     const { tree } = this.context;
-    if (requiredZxidOf(stream.call) > tree.appliedZxid) {
-      this.fail(
-        stream,
-        ErrorCode.BADARGUMENTS,
-        `the cluster has not reached zxid ${requiredZxidOf(stream.call)}, from which this watch must start`,
-      );
+    const { call } = stream;
+    // A mirror whose cursor is ahead of the cluster starts again.
+    const requiredZxid = call.initialState === true ? call.minZxid : requiredZxidOf(call);
+    if (requiredZxid > tree.appliedZxid) {
+      this.fail(stream, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${requiredZxid}, from which this watch must start`);
       return;
     }
     if (stream.reader.sessionId !== 0 && !this.hasSessionSecret(stream.call)) {
       this.fail(stream, ErrorCode.SESSIONEXPIRED, 'session not found, or wrong session secret');
       return;
     }
+    if (call.initialState === true) stream.mirror = new SubtreeMirror(tree, call, stream.reader, stream);
     if (!this.authorize(stream)) return;
-    const cursor = stream.call.startCursor.length === 0 ? null : decodeCursor(stream.call.startCursor);
+    const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
     stream.liveFrom = tree.history.nextPosition;
-    if (cursor === null) {
+    if (stream.mirror !== null) stream.mirror.start();
+    else if (cursor === null) {
       stream.zxid = tree.appliedZxid;
       stream.ordinal = END_OF_ZXID;
       stream.position = tree.history.nextPosition;
@@ -343,20 +346,24 @@ export class WatchStreams {
         idleUntilMs = 0;
         continue;
       }
-      if (stream.disk === null && stream.position < history.oldestPosition && !this.seek(stream)) {
+      if (stream.disk === null && stream.mirror === null && stream.position < history.oldestPosition && !this.seek(stream)) {
         this.failBehind(stream);
         continue;
       }
       if (stream.disk !== null) stream.disk.proceed();
-      else if (stream.position < history.nextPosition) {
+      else if (stream.position < history.nextPosition || stream.mirror?.hasWork === true) {
         idleUntilMs = 0;
         if (budget <= 0) {
           this.context.requestFlush();
           break;
         }
         const from = stream.position;
-        this.advance(stream, tree, recordAt, nowMs, Math.max(RECORDS_PER_STREAM_MIN, budget));
-        budget = this.bytesInTurn >= BYTES_PER_TURN ? 0 : budget - (stream.position - from);
+        const records = Math.max(RECORDS_PER_STREAM_MIN, budget);
+        if (stream.mirror === null) {
+          this.advance(stream, tree, recordAt, nowMs, records);
+          budget -= stream.position - from;
+        } else budget -= this.advanceMirror(stream, stream.mirror, recordAt, nowMs, records);
+        if (this.bytesInTurn >= BYTES_PER_TURN) budget = 0;
         served.push(stream);
       } else advanceToApplied(stream, tree);
       let dueMs = bookmarkDueMs(stream);
@@ -385,7 +392,7 @@ export class WatchStreams {
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 
-  private advance(stream: Stream, tree: Tree, recordAt: (position: number) => SharedEvents, nowMs: number, records: number): void {
+  private advance(stream: Stream, tree: Tree, recordAt: RecordAt, nowMs: number, records: number): void {
     const history = tree.history;
     const until = Math.min(history.nextPosition, stream.position + records);
     // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
@@ -419,6 +426,22 @@ export class WatchStreams {
     if (stream.position < history.nextPosition) this.context.requestFlush();
   }
 
+  /** Sends a mirror's next responses. Returns the work done, in history records. */
+  private advanceMirror(stream: Stream, mirror: SubtreeMirror, recordAt: RecordAt, nowMs: number, records: number): number {
+    let work = 0;
+    while (stream.position < this.context.tree.history.nextPosition || mirror.hasWork) {
+      if (this.isBlocked(stream)) break;
+      if (work >= records || (work > 0 && this.bytesInTurn >= BYTES_PER_TURN)) {
+        this.context.requestFlush();
+        break;
+      }
+      work += mirror.advance(recordAt, records - work);
+      if (mirror.isRefused && !this.authorize(stream)) break;
+      if (mirror.hasNews) this.respond(stream, EMPTY_EVENTS, mirror.eventCount, stream.zxid, stream.ordinal, nowMs);
+    }
+    return work;
+  }
+
   /** Returns true if memory lacks a value for an event of the stream's next change, as it does for the changes in a snapshot. */
   private needsValuesFromDisk(stream: Stream, tree: Tree, change: ChangeRecord): boolean {
     const { position, requestedValues } = stream;
@@ -436,10 +459,11 @@ export class WatchStreams {
     const writer = new ByteWriter(events.length + 64);
     writer.append(events);
     writer.integerField(2, ordinal === END_OF_ZXID ? zxid : zxid - 1);
-    writer.bytesField(3, encodeCursor(zxid, ordinal));
+    if (stream.mirror === null) writer.bytesField(3, encodeCursor(zxid, ordinal));
+    else stream.mirror.writeResponse(writer);
     stream.lastSentMs = nowMs;
     stream.sentZxid = zxid;
-    this.bytesInTurn += events.length;
+    this.bytesInTurn += writer.byteLength;
     stream.sink.send(writer.take());
     this.backlog.onSent(stream.sink, nowMs);
     if (count > 0) this.context.host.observe.watchEvents(count);
@@ -464,9 +488,9 @@ export class WatchStreams {
     stream.sink.end(code, withRemedy(code, message), retryAfterMs);
   }
 
-  /** Ends the streams that have a position in the history. Streams that are still waiting to start have missed nothing. */
+  /** Ends the streams that have a position in the history. Those that wait to start have missed nothing, and mirrors start again. */
   endStarted(code: number, message: string): void {
-    for (const stream of [...this.streams]) if (stream.position >= 0) this.fail(stream, code, message);
+    for (const stream of [...this.streams]) if (stream.position >= 0 && stream.mirror === null) this.fail(stream, code, message);
   }
 
   /** Ends the started streams whose clients do not allow stale results. They can resume from their cursors on another replica (P7). */
@@ -510,8 +534,25 @@ function missedWatchOf({ path, recursive, types, withData = false, withPreviousD
 }
 
 /** Returns the newest zxid that the client has seen. The stream must not start from an older state. */
-function requiredZxidOf({ minZxid, startCursor }: WatchCall): number {
-  return Math.max(minZxid, startCursor.length === 0 ? 0 : (decodeCursor(startCursor)?.zxid ?? 0));
+function requiredZxidOf(call: WatchCall): number {
+  return Math.max(call.minZxid, cursorZxidOf(call) ?? 0);
+}
+
+/** Returns the newest zxid that the start cursor reflects, or undefined if there is no valid cursor. */
+function cursorZxidOf({ startCursor, initialState }: WatchCall): number | undefined {
+  return initialState === true ? decodeMirrorCursor(startCursor)?.newestZxid : decodeCursor(startCursor)?.zxid;
+}
+
+/** Returns the reason why a call is invalid, or null. */
+function faultOf(call: WatchCall, tree: Tree): string | null {
+  const { initialState = false, maxDepth = 0 } = call;
+  if (!tree.isValidPath(call.path)) return `${call.path} is not a valid path`;
+  if (call.startCursor.length > 0 && cursorZxidOf(call) === undefined) return 'the start cursor of the watch is not valid';
+  if (initialState && (call.types.length > 0 || call.withPreviousData === true))
+    return 'initial_state cannot be combined with types or with_previous_data';
+  if (maxDepth < 0 || (maxDepth > 0 && !(initialState && call.recursive)))
+    return 'max_depth must not be negative, and requires initial_state and recursive';
+  return null;
 }
 
 /** Advances the stream's cursor to the applied zxid if the stream has examined every change. */

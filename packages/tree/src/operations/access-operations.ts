@@ -6,6 +6,7 @@ import { Field } from '../memory/znode-columns';
 import { ChangeNumber } from '../state/change-history';
 import { ANYONE } from '../state/identity';
 import type { ZnodeStore } from '../state/znode-store';
+import type { AccessChanges } from './access-changes';
 import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { AnswerEncoder } from './answer-encoder';
@@ -31,6 +32,7 @@ export class AccessOperations {
     private readonly access: AccessCheck,
     private readonly commands: CommandExecutor,
     private readonly encoder: AnswerEncoder,
+    private readonly changes: AccessChanges,
   ) {
     this.request = new AclRequest(store.acls, access, commands);
   }
@@ -75,6 +77,7 @@ export class AccessOperations {
     store.beginChange(row);
     const before = columns.get(row, Field.acl);
     columns.set(row, Field.acl, this.request.take());
+    this.changes.onAclReplaced(commands.zxid, before);
     store.acls.release(before);
     columns.set(row, Field.aversion, nextVersion(columns.get(row, Field.aversion)));
     store.endChange(row);

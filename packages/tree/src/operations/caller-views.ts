@@ -32,6 +32,12 @@ export class CallerViews {
     return this.access.policyZnode.principals.of(this.sessions.get(sessionId)?.identities ?? NO_IDENTITIES, identities);
   }
 
+  /** Returns the caller's principal before the policy was written at `zxid`. It is known only for the latest write. */
+  principalBefore(zxid: number, { sessionId, identities }: ReadCaller): ResolvedPrincipal | undefined {
+    if (this.policy?.zxid !== zxid) return undefined;
+    return this.access.policyZnode.previousPrincipals?.of(this.sessions.get(sessionId)?.identities ?? NO_IDENTITIES, identities);
+  }
+
   /** Returns how much of the znode at `path` the caller may see, as a `Visibility` value. */
   visibilityOf(path: string, caller: ReadCaller): number {
     const grants = this.policy === null ? null : this.principalOf(caller).grants;

@@ -26,6 +26,7 @@ export class Grants {
   /** Number of rule paths visited by the last `exceptionsBelow`. */
   visited = 0;
   private readonly bits: Uint8Array;
+  private boundaries: readonly string[] | undefined;
 
   constructor(
     private readonly paths: RulePaths,
@@ -52,6 +53,12 @@ export class Grants {
       bits[parent] = (bits[parent] ?? 0) | marks | (own & ~Right.all);
     }
     this.bits = bits;
+  }
+
+  /** The paths that are readable although their parent is not, or the reverse. They are sorted. */
+  get readBoundaries(): readonly string[] {
+    const differs = (index: number, parent: number): boolean => (((this.bits[index] ?? 0) ^ (this.bits[parent] ?? 0)) & Right.read) !== 0;
+    return (this.boundaries ??= this.paths.entries.flatMap(({ path, parent }, index) => (differs(index, parent) ? path : [])).sort());
   }
 
   /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */

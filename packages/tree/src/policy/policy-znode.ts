@@ -19,6 +19,8 @@ export class PolicyZnode {
   row = 0;
   policy: Policy | null = null;
   principals = new Principals(null);
+  /** The principals before the last change of the policy, or null if that change precedes the loaded snapshot. */
+  previousPrincipals: Principals | null = null;
 
   /** @throws Error if the stored policy is invalid, because running without it would disable access control. */
   constructor(private readonly store: ZnodeStore) {
@@ -33,12 +35,14 @@ export class PolicyZnode {
     const policy = Policy.of(data, columns.getNumber(row, NumberField.mzxid));
     if (typeof policy === 'string') throw new Error(`the stored access policy is invalid: ${policy}`);
     this.set(row, policy);
+    this.previousPrincipals = null;
   }
 
   set(row: number, policy: Policy | null): void {
     this.row = row;
     this.store.ruleMatchCache = policy === null ? null : new RowCache();
     this.policy = policy;
+    this.previousPrincipals = this.principals;
     this.principals = new Principals(policy);
   }
 }

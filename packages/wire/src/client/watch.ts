@@ -58,6 +58,10 @@ export interface WatchResponse {
   readonly events: readonly WatchEvent[];
   readonly zxid: number;
   readonly cursor: Uint8Array;
+  /** With `initialState`: the znodes whose paths start with one of these strings are removed before the events are applied. */
+  readonly clearPrefixes?: readonly string[];
+  /** With `initialState`: true if the copy equals the watched znodes as of `zxid` after this response. */
+  readonly consistent?: true;
 }
 
 export interface WatchRequest {
@@ -76,6 +80,10 @@ export interface WatchRequest {
    * default.
    */
   readonly bookmarkIntervalMs?: number;
+  /** Send the current znodes before their changes. */
+  readonly initialState?: boolean;
+  /** With `initialState`: the number of levels to watch below the path. 0 or absent means all. */
+  readonly maxDepth?: number;
   /** If true, the watch is allowed even on a replica that has no leader or has not caught up since the replica started. */
   readonly allowReadOnly?: boolean;
   readonly sessionId: number;
@@ -205,6 +213,7 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchResponse | null {
   const events: WatchEvent[] = [];
   let responseZxid = 0;
   let responseCursor = empty;
+  const state: { clearPrefixes?: string[]; consistent?: true } = {};
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) {
       const outer = reader.enter();
@@ -217,9 +226,13 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchResponse | null {
       responseZxid = reader.unsigned();
     } else if (reader.key === ((3 << 3) | 2)) {
       responseCursor = reader.bytes();
+    } else if (reader.key === ((4 << 3) | 2)) {
+      (state.clearPrefixes ??= []).push(reader.string());
+    } else if (reader.key === 5 << 3) {
+      if (reader.boolean()) state.consistent = true;
     } else {
       reader.skip();
     }
   }
-  return reader.failed ? null : { events, zxid: responseZxid, cursor: responseCursor };
+  return reader.failed ? null : { events, zxid: responseZxid, cursor: responseCursor, ...state };
 }

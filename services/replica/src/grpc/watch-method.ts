@@ -54,6 +54,8 @@ class WatchStream implements WatchSink {
         withData: request.withData ?? false,
         withPreviousData: request.withPreviousData ?? false,
         bookmarkIntervalMs: request.bookmarkIntervalMs ?? 0,
+        initialState: request.initialState ?? false,
+        maxDepth: request.maxDepth ?? 0,
         allowReadOnly: request.allowReadOnly ?? false,
         sessionId: request.sessionId,
         sessionSecret: request.sessionSecret,

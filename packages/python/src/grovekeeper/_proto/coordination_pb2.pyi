@@ -1128,7 +1128,7 @@ class SessionEnded(_message.Message):
     def __init__(self, code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ...) -> None: ...
 
 class WatchRequest(_message.Message):
-    __slots__ = ("path", "recursive", "start_cursor", "types", "with_data", "with_previous_data", "bookmark_interval_ms", "call")
+    __slots__ = ("path", "recursive", "start_cursor", "types", "with_data", "with_previous_data", "bookmark_interval_ms", "initial_state", "max_depth", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     RECURSIVE_FIELD_NUMBER: _ClassVar[int]
     START_CURSOR_FIELD_NUMBER: _ClassVar[int]
@@ -1136,6 +1136,8 @@ class WatchRequest(_message.Message):
     WITH_DATA_FIELD_NUMBER: _ClassVar[int]
     WITH_PREVIOUS_DATA_FIELD_NUMBER: _ClassVar[int]
     BOOKMARK_INTERVAL_MS_FIELD_NUMBER: _ClassVar[int]
+    INITIAL_STATE_FIELD_NUMBER: _ClassVar[int]
+    MAX_DEPTH_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     recursive: bool
@@ -1144,20 +1146,26 @@ class WatchRequest(_message.Message):
     with_data: bool
     with_previous_data: bool
     bookmark_interval_ms: int
+    initial_state: bool
+    max_depth: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., start_cursor: _Optional[bytes] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: bool = ..., with_previous_data: bool = ..., bookmark_interval_ms: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., start_cursor: _Optional[bytes] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: bool = ..., with_previous_data: bool = ..., bookmark_interval_ms: _Optional[int] = ..., initial_state: bool = ..., max_depth: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class WatchResponse(_message.Message):
-    __slots__ = ("events", "zxid", "cursor", "cluster_id")
+    __slots__ = ("events", "zxid", "cursor", "clear_prefixes", "consistent", "cluster_id")
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     ZXID_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_PREFIXES_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENT_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     events: _containers.RepeatedCompositeFieldContainer[WatchEvent]
     zxid: int
     cursor: bytes
+    clear_prefixes: _containers.RepeatedScalarFieldContainer[str]
+    consistent: bool
     cluster_id: str
-    def __init__(self, events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., cluster_id: _Optional[str] = ...) -> None: ...
+    def __init__(self, events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., clear_prefixes: _Optional[_Iterable[str]] = ..., consistent: bool = ..., cluster_id: _Optional[str] = ...) -> None: ...
 
 class OpenSessionRequest(_message.Message):
     __slots__ = ("timeout_ms",)
