@@ -7,11 +7,14 @@ import type {
   Lineage,
   Membership,
   MembershipChange,
+  Operation,
   QuotaUse,
+  ResultOf,
   SessionsPage,
   SessionsQuery,
   Stat,
   Traffic,
+  UnaryKind,
 } from '@grove/wire';
 import type { Inspection } from './administration/inspection';
 import type { BackupFeedApi } from './backup-feed-api';
@@ -202,6 +205,8 @@ export interface WatchCall {
   readonly credentials?: readonly Credential[];
   /** The client to which the stream's memory is charged if `caller` has no identity, because several clients share the stream. */
   readonly opener?: Caller | undefined;
+  /** True if the stream reports every znode, whatever its permissions. It must never be set from a request. */
+  readonly isOwn?: boolean;
 }
 
 /** The output of a Watch stream. */
@@ -331,6 +336,10 @@ export interface DiagnosisApi {
   quotas(): readonly QuotaUse[];
   /** Returns a znode's Stat, or null if it does not exist. No permission is checked. Must not be called from a `ClientSink`. */
   stat(path: string): Stat | null;
+  /** Like `stat`, for any read. Returns null if the read fails. */
+  read<Read extends Operation & { readonly type: UnaryKind }>(operation: Read): ResultOf<Read['type']> | null;
+  /** Returns an estimate of the time that a write would get now. It is not ahead of the leader's clock. */
+  clusterTimeMs(): number;
   /** Like `stat`, for the names of the children that were created up to `zxid`. */
   childrenUpTo(path: string, zxid: number): readonly string[];
   /** Returns the paths of a session's ephemeral znodes. */

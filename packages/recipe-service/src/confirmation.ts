@@ -23,7 +23,7 @@ const POLL_INTERVAL_MS = 40;
  * If the leader's last confirmation of the session is younger than this fraction of the session timeout, it is used without waiting for a
  * new confirmation.
  */
-const RECENT_FRACTION = 0.1;
+export const RECENT_FRACTION = 0.1;
 /** Allowance for rounding: the engine rounds the age of a session confirmation up to whole milliseconds. */
 const ROUNDING_MS = 1;
 /**
@@ -31,6 +31,21 @@ const ROUNDING_MS = 1;
  * the caller still has time to try another replica.
  */
 export const CONFIRMATION_TIMEOUT_MS = 1_500;
+/** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
+const DEFAULT_WAIT_MS = 1_000;
+/** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
+const RENEWAL_INTERVAL_MS = 1_000;
+
+/** Returns how long a call may block. It returns well within the session's timeout, because only a call renews the session. */
+export function waitMsOf(requestedMs: number, timeoutMs: number): number {
+  return Math.min(requestedMs > 0 ? requestedMs : DEFAULT_WAIT_MS, timeoutMs / 2);
+}
+
+/** Returns how long a grant is valid, counted from the call's arrival, and when to renew it. */
+export function renewalOf({ atMs, timeoutMs }: Confirmation, arrivedMs: number): { readonly validMs: number; readonly nextCallMs: number } {
+  const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - arrivedMs);
+  return { validMs, nextCallMs: Math.floor(Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10)) };
+}
 
 /**
  * Renews a session and calls `done` once the leader has recently confirmed that the session is alive. Stops early if `shouldContinue`

@@ -1,13 +1,13 @@
 import type { TimerHandle } from '@grove/engine';
 import { parseLockNode } from '@grove/lock-rules';
 import { ErrorCode, type HoldRequest, type HoldResponse, type UnaryAnswer } from '@grove/wire';
-import { CONFIRMATION_TIMEOUT_MS, confirmSession, type Confirmation } from './confirmation';
+import { CONFIRMATION_TIMEOUT_MS, confirmSession, renewalOf, waitMsOf, type Confirmation } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
 import type { CreatedLockNode, IdAlreadyUsed } from './lock-node-creator';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
-import { deriveLockNodeKeys, type LockNodeKeys } from './lock-node-keys';
+import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
 import type { QueueSnapshot } from './queue-snapshot';
 import { checkForeignSemaphores } from './semaphore-check';
 import { releaseInSession } from './session-release';
@@ -15,17 +15,11 @@ import { asAuthenticated, type Failure, type Result, type CallerAuth } from './p
 
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
 
-const ID_LENGTH = { min: 16, max: 128 };
-/** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
-const DEFAULT_WAIT_MS = 1_000;
-/** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
-const RENEWAL_INTERVAL_MS = 1_000;
 /** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
 const EXEMPT_INTERVAL_MS = 100;
 const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
-const OTHER_SESSION = 'the lock node for this ID belongs to another session; send the same session, or none, in every call';
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -360,11 +354,7 @@ export class HoldCall implements QueueListener {
       // If the leader's last confirmation of the session is old, request a new confirmation, so that the lock stays valid long enough for
       // the caller to renew it.
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
-      else {
-        const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
-        const nextCallMs = Math.floor(Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10));
-        this.settle({ ok: true, value: { state: 'held', ...node, validMs, nextCallMs } });
-      }
+      else this.settle({ ok: true, value: { state: 'held', ...node, ...renewalOf(confirmation, this.arrivedMs) } });
       return;
     }
     if (order === null) return;
@@ -379,7 +369,7 @@ export class HoldCall implements QueueListener {
       else queue.holderData(order, respondQueued);
       return;
     }
-    const waitMs = Math.min(request.waitMs > 0 ? request.waitMs : DEFAULT_WAIT_MS, timeoutMs / 2);
+    const waitMs = waitMsOf(request.waitMs, timeoutMs);
     this.timer ??= clock.setTimer(Math.max(0, this.arrivedMs + waitMs - nowMs), () => {
       this.hasWaited = true;
       this.respondIfReady();
@@ -432,11 +422,8 @@ export class HoldCall implements QueueListener {
 }
 
 function validateRequest({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): string | null {
-  if (id.length < ID_LENGTH.min || id.length > ID_LENGTH.max) {
-    return `id must be ${ID_LENGTH.min} to ${ID_LENGTH.max} characters long, not ${id.length}; generate a random ID for each attempt`;
-  }
   if (kind === null) return 'this server does not support the requested kind of lock';
   if (kind === 'semaphore' && permits < 1) return `permits must be at least 1 for a semaphore, not ${permits}`;
   if (timeoutMs < 0 || waitMs < 0) return 'timeout_ms and wait_ms must not be negative';
-  return null;
+  return idProblem(id);
 }

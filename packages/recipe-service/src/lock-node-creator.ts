@@ -37,7 +37,7 @@ export interface LockNodeRequest {
  * Errors after which it is unknown whether the lock node was created. The session is then left open, and it expires unless a retry of the
  * call continues to use it.
  */
-const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
+export const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
 /** If creating the lock node fails with one of these errors, the caller's ID cannot be used again. A retry with a new ID may succeed. */
 const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
 const NO_BYTES = new Uint8Array(0);

@@ -20,6 +20,15 @@ const PART_BYTES = 16;
 /** The end offsets of a UUID's groups of hexadecimal digits. */
 const UUID_CUTS = [8, 12, 16, 20, 32] as const;
 
+const ID_LENGTH = { min: 16, max: 128 };
+
+export const OTHER_SESSION = 'the znode for this ID belongs to another session; send the same session, or none, in every call';
+
+export function idProblem(id: string): string | null {
+  if (id.length >= ID_LENGTH.min && id.length <= ID_LENGTH.max) return null;
+  return `id must be ${ID_LENGTH.min} to ${ID_LENGTH.max} characters long, not ${id.length}; generate a random ID for each attempt`;
+}
+
 export function deriveLockNodeKeys(path: string, id: string): LockNodeKeys {
   const name = sha256(encodeUtf8(`grove place\0${path}\0${id}`));
   const secrets = sha256(encodeUtf8(`grove place secrets\0${path}\0${id}`));

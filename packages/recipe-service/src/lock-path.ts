@@ -1,5 +1,5 @@
 import { CREATED_PARENTS_MAX } from '@grove/engine';
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, type Acl } from '@grove/wire';
 import type { Failure, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
@@ -21,6 +21,7 @@ export function createLockPath(
   auth: CallerAuth,
   shouldContinue: () => boolean,
   done: (failure: Failure | null) => void,
+  acl: readonly Acl[] = [],
 ): void {
   const create = (each: string, parentsLeft: number, callback: typeof done, hasParent = false): void => {
     if (!shouldContinue()) {
@@ -28,7 +29,7 @@ export function createLockPath(
       return;
     }
     calls.do(
-      { type: 'create', path: each, data: NO_BYTES, kind: 'container', sequential: false },
+      { type: 'create', path: each, data: NO_BYTES, kind: 'container', sequential: false, acl },
       auth,
       ({ code, message, retryAfterMs }) => {
         const isMissing = code === ErrorCode.NONODE;

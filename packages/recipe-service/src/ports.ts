@@ -15,6 +15,7 @@ export type RecipeServiceEngine = Pick<
   | 'openWatch'
   | 'policyZxid'
   | 'appliedZxid'
+  | 'diagnosis'
 >;
 
 /** The connection identities and credentials used to authorize a call. */
@@ -28,7 +29,7 @@ export interface Failure {
   /** The ErrorCode of the failure. */
   readonly code: number;
   readonly message: string;
-  readonly retryAfterMs?: number;
+  readonly retryAfterMs?: number | undefined;
 }
 
 export type Result<T> = { readonly ok: true; readonly value: T } | Failure;

@@ -1,4 +1,5 @@
-import { decodeUnaryAnswer, encodeOperation, encodeUtf8 } from '@grove/wire';
+import { decodeUnaryAnswer, encodeOperation, encodeUtf8, messageCodec } from '@grove/wire';
+import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
 import type { HoldRequest, HoldResponse, Operation, UnaryAnswer, UnaryKind } from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
 import { TestCluster } from '../../engine/src/testing/test-cluster';
@@ -63,7 +64,31 @@ export class RecipeTestCluster {
     return response;
   }
 
-  answerOf(call: { readonly answer: Result<HoldResponse> | null }): Result<HoldResponse> {
+  /** Starts a call of a queue or a barrier. The request passes through its codec, which supplies the defaults. */
+  start<Method extends RecipeMethod>(replica: number, method: Method, fields: Encodable<RecipeRequest<Method>>, auth = ANONYMOUS_CALLER) {
+    const name = `${method}Request` as const;
+    const request = messageCodec.decode(name, messageCodec.encode(name, fields)) as RecipeRequest<Method>;
+    const call = { answer: null as Result<Encodable<RecipeResponse<Method>>> | null, cancel: () => started.cancel() };
+    const started = this.holding(replica).call(method, request, auth, (response) => {
+      if (call.answer !== null) throw new Error('expected one response to the call, but received two');
+      call.answer = response;
+    });
+    return call;
+  }
+
+  /** Returns the response of a call. Throws an error that has the `code` if the call fails. */
+  call<Method extends RecipeMethod>(replica: number, method: Method, fields: Encodable<RecipeRequest<Method>>, auth = ANONYMOUS_CALLER) {
+    const response = this.answerOf(this.start(replica, method, fields, auth));
+    if (!response.ok) throw Object.assign(new Error(response.message), { code: response.code });
+    return response.value;
+  }
+
+  /** Gives a replica that was restarted a new service. */
+  renew(replica: number): void {
+    this.holdings.set(replica, this.holdingOf(replica));
+  }
+
+  answerOf<T>(call: { readonly answer: Result<T> | null }): Result<T> {
     this.cluster.clock.until(() => call.answer !== null);
     if (call.answer === null) throw new Error('no response');
     return call.answer;
@@ -122,6 +147,7 @@ export class RecipeTestCluster {
         get policyZxid() {
           return engine.policyZxid;
         },
+        diagnosis: engine.diagnosis,
         authenticate: (...args) => engine.authenticate(...args),
         authenticateInSession: (...args) => engine.authenticateInSession(...args),
         ephemeralsOf: (...args) => engine.ephemeralsOf(...args),

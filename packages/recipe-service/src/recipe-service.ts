@@ -1,16 +1,38 @@
 import type { PartSink } from '@grove/engine';
-import type { FollowHoldersRequest, HoldRequest, HoldResponse } from '@grove/wire';
+import type { FollowHoldersRequest, HoldRequest, HoldResponse, Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
+import { enterBarrier, leaveBarrier } from './double-barrier';
 import { FollowCall } from './follow-call';
 import { HoldCall } from './hold-call';
+import { LiveIndexes } from './live-index';
 import { LockNodeCache } from './lock-node-cache';
 import { LockNodeCreator } from './lock-node-creator';
 import type { RecipeServiceDeps } from './deps';
+import { MEMBER_TAG, MemberIndex } from './member-index';
+import { Participant } from './participant';
 import { PathQueues } from './path-queues';
 import type { RecipeServicePorts, Result, CallerAuth } from './ports';
+import { runTask, type Task } from './task';
 import { TreeCalls } from './tree-calls';
+import { ItemIndex } from './work-queue/item-index';
+import { completeItem, putItem, releaseItem } from './work-queue/item-writes';
+import { layoutOf } from './work-queue/layout';
+import { takeItem } from './work-queue/take-item';
+
+type Handlers = {
+  readonly [Method in RecipeMethod]: (caller: Participant, request: RecipeRequest<Method>, auth: CallerAuth) => Task<object>;
+};
+
+const handlers: Handlers = {
+  PutItem: putItem,
+  TakeItem: takeItem,
+  CompleteItem: completeItem,
+  ReleaseItem: releaseItem,
+  EnterBarrier: enterBarrier,
+  LeaveBarrier: leaveBarrier,
+};
 
 /**
- * Implements RecipeService (locks, leader election and service discovery) on one replica. It keeps no state that another replica would
+ * Implements RecipeService on one replica. It keeps no state that another replica would
  * need: a caller's only state is its lock node and its session, and any replica can find both from the caller's ID.
  */
 export class RecipeService {
@@ -19,12 +41,14 @@ export class RecipeService {
   constructor(ports: RecipeServicePorts) {
     const calls = new TreeCalls(ports);
     const queues = new PathQueues(ports, calls);
-    this.deps = { ports, calls, queues, nodeCreator: new LockNodeCreator(ports, calls), nodeCache: new LockNodeCache() };
+    const items = new LiveIndexes(ports, (path) => new ItemIndex(ports.engine.diagnosis, layoutOf(path)));
+    const barriers = new LiveIndexes(ports, (path) => new MemberIndex(path));
+    this.deps = { ports, calls, queues, items, barriers, nodeCreator: new LockNodeCreator(ports, calls), nodeCache: new LockNodeCache() };
   }
 
-  /** The number of lock queues that are currently in memory. */
+  /** The number of lock queues and indexes that are currently in memory. */
   get pathsInUse(): number {
-    return this.deps.queues.size;
+    return this.deps.queues.size + this.deps.items.byPath.size + this.deps.barriers.byPath.size;
   }
 
   /** Handles a Hold RPC, which acquires or renews a lock. Calls `reply` once, unless the call is cancelled first. */
@@ -32,6 +56,24 @@ export class RecipeService {
     const call = new HoldCall(this.deps, request, auth, reply);
     call.start();
     return call;
+  }
+
+  /** Handles a call of a queue or a barrier. Calls `reply` once, unless the call is cancelled first. */
+  call<Method extends RecipeMethod>(
+    method: Method,
+    request: RecipeRequest<Method>,
+    auth: CallerAuth,
+    reply: (result: Result<Encodable<RecipeResponse<Method>>>) => void,
+  ): { cancel(): void } {
+    const { deps } = this;
+    const { path } = request;
+    const znodeOf = (prefix: string): string =>
+      method.endsWith('Barrier') ? `${path}/${prefix}${MEMBER_TAG}` : `${layoutOf(path).line}/${prefix}worker`;
+    function* serve(caller: Participant): Task<Encodable<RecipeResponse<Method>>> {
+      const response = yield* handlers[method](caller, request, yield* caller.authenticate());
+      return { ...response, zxid: deps.ports.engine.appliedZxid } as Encodable<RecipeResponse<Method>>;
+    }
+    return runTask(serve(new Participant(deps, request, auth, znodeOf)), reply);
   }
 
   follow(request: FollowHoldersRequest, auth: CallerAuth, sink: PartSink): { cancel(): void } {

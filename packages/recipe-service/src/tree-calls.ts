@@ -10,6 +10,9 @@ export interface CallDetails {
   readonly allowReadOnly?: boolean;
   readonly isExempt?: boolean;
   readonly isOwn?: boolean;
+  readonly lockSessionId?: number;
+  /** Sent in place of the operation's own encoding. */
+  readonly operation?: Uint8Array;
 }
 
 const NO_BYTES = new Uint8Array(0);

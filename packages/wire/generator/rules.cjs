@@ -9,6 +9,7 @@ const fieldsOf = (message, ...fields) => fields.map((field) => `${message}.${fie
 /** The methods whose request and response get a codec, together with the messages that these contain. See also `lastOccurrenceOnly`. */
 exports.methods = [
   ...['OpenSession', 'KeepAlive', 'CloseSession', 'GetServerInfo', 'Watch', 'Hold', 'FollowHolders'],
+  ...['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'],
   ...['Status', 'InitializeCluster', 'ListMembers', 'ChangeMembers', 'TransferLeadership', 'SaveSnapshot', 'TerminateSession'],
   ...['ListSessions', 'ListTraffic', 'Examine'],
   ...['GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff', 'Restore', 'PurgeHistory'],
@@ -129,7 +130,12 @@ exports.writeOnly = [
 const relayed = ['status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership', 'getHistoryInfo', 'recordBackup'];
 
 /** Message fields that stay encoded. A recursive field must be listed here, so that the input cannot control the depth of the stack. */
-exports.opaque = ['ChangeMembersRequest.dryRun', ...fieldsOf('RelayRequest', ...relayed), ...fieldsOf('RelayResponse', ...relayed)];
+exports.opaque = [
+  'ChangeMembersRequest.dryRun',
+  'CompleteItemRequest.parts',
+  ...fieldsOf('RelayRequest', ...relayed),
+  ...fieldsOf('RelayResponse', ...relayed),
+];
 
 /**
  * The maximum number of elements that are decoded from each list of a message. Each limit exceeds the length of any valid list, so the

@@ -49,6 +49,7 @@ export type { AnswerView, Child, GetChildrenResult, MultiPartResult, MultiPartSu
 export type { GetSubtreeResult, OperationResult, ReadPartSuccess, ResultOf, SubtreeNode } from './client/result';
 export type { Quota, QuotaUse } from './client/quota';
 export * from './client/recipe';
+export { messageCodec, type Encodable } from './client/message-codec';
 export * from './maintenance/saved-snapshot';
 export * from './client/session-frame';
 export * from './client/stat';

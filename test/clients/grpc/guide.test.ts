@@ -35,9 +35,10 @@ describe('the service configs', () => {
     expect(configOf('service_config_one_address').methodConfig).toEqual(configOf('service_config').methodConfig);
   });
 
-  test('retry every read, and no write', () => {
+  test('retry every read and every recipe call, and no other write', () => {
     const reads = operationSpecs.filter(({ field }) => field >= OperationField.exists).map(({ type }) => rpcNameOf(type));
-    const safe = [...reads, 'GetServerInfo', 'KeepAlive', 'Watch', 'Hold', 'FollowHolders'].flatMap((name) => methods[name]?.path ?? []);
+    const safe = [...reads, 'GetServerInfo', 'KeepAlive', 'Watch'].flatMap((name) => methods[name]?.path ?? []);
+    safe.push('/grove.v1.RecipeService/');
     const retried = configOf('service_config').methodConfig.flatMap(({ name, retryPolicy }) => (retryPolicy === undefined ? [] : name));
     expect(retried.map(({ service, method = '' }) => `/${service}/${method}`).sort()).toEqual(safe.sort());
   });

@@ -1,8 +1,8 @@
 import type { ReplicaId } from '@grove/raft';
 import { Feature, ZOOKEEPER_MARKER } from '@grove/tree';
-import type { PolicyView, ReadOutcome, Tree } from '@grove/tree';
+import type { PolicyView, ReadOutcome } from '@grove/tree';
 import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare } from '@grove/wire';
+import type { Operation, QuotaUse, ResultOf, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
@@ -74,23 +74,32 @@ export class Diagnosis implements DiagnosisApi {
     return context === null ? [] : caughtUpMembers(context.raft);
   }
 
-  quotas(): readonly QuotaUse[] {
+  read<Read extends Operation & { readonly type: UnaryKind }>(request: Read): ResultOf<Read['type']> | null {
     const tree = this.context()?.tree;
-    if (tree === undefined) return [];
-    return decodeUnaryAnswer('listQuotas', readAsSuperuser(tree, { type: 'listQuotas', path: '' }))?.result?.quotas ?? [];
+    if (tree === undefined) return null;
+    const operation = encodeOperation(request);
+    const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
+    tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });
+    return decodeUnaryAnswer<Read['type']>(request.type, outcome.answer)?.result ?? null;
+  }
+
+  clusterTimeMs(): number {
+    const context = this.context();
+    return context === null ? 0 : (context.logClock.estimateMs() ?? context.tree.lastTimeMs) + context.tree.clockOffsetMs;
+  }
+
+  quotas(): readonly QuotaUse[] {
+    return this.read({ type: 'listQuotas', path: '' })?.quotas ?? [];
   }
 
   stat(path: string): Stat | null {
-    const tree = this.context()?.tree;
-    if (tree === undefined) return null;
-    return decodeUnaryAnswer('exists', readAsSuperuser(tree, { type: 'exists', path, watch: false }))?.result?.stat ?? null;
+    return this.read({ type: 'exists', path, watch: false })?.stat ?? null;
   }
 
   childrenUpTo(path: string, zxid: number): readonly string[] {
-    const tree = this.context()?.tree;
     const pages: (readonly string[])[] = [];
-    for (let pageToken = childrenTokenUpTo(zxid); tree !== undefined && pageToken.length > 0;) {
-      const page = decodeUnaryAnswer('getChildren', readAsSuperuser(tree, { type: 'getChildren', path, watch: false, pageToken }))?.result;
+    for (let pageToken = childrenTokenUpTo(zxid); pageToken.length > 0;) {
+      const page = this.read({ type: 'getChildren', path, watch: false, pageToken });
       pages.push(page?.children ?? []);
       pageToken = page?.nextPageToken ?? new Uint8Array(0);
     }
@@ -124,11 +133,4 @@ export class Diagnosis implements DiagnosisApi {
     }
     return peak;
   }
-}
-
-function readAsSuperuser(tree: Tree, request: Operation): Uint8Array {
-  const operation = encodeOperation(request);
-  const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
-  tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });
-  return outcome.answer;
 }

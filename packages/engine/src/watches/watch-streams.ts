@@ -3,7 +3,7 @@ import type { ChangeRecord, ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { WatchCall, WatchSink } from '../api';
-import type { CallerResult } from '../authentication/caller';
+import { SUPER_IDENTITY, type CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import type { MissedWatch } from '../ports';
@@ -108,7 +108,8 @@ export class WatchStreams {
     const onResult = (authResult: CallerResult): void => {
       if (!isCancelled) stream = this.add(call, sink, authResult);
     };
-    this.context.authenticator.ofCall(call.caller, request.credentials, onResult, () => !isCancelled);
+    if (call.isOwn === true) onResult({ ok: true, identities: [SUPER_IDENTITY] });
+    else this.context.authenticator.ofCall(call.caller, request.credentials, onResult, () => !isCancelled);
     return {
       cancel: () => {
         isCancelled = true;

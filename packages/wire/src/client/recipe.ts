@@ -1,6 +1,11 @@
+import { ByteReader } from '../encoding/byte-reader';
+import { ByteWriter } from '../encoding/byte-writer';
+import type { Messages } from '../generated/messages';
 import type { Credential } from './acl';
 import { messageCodec } from './message-codec';
 import type { CallOptions } from './call-options';
+import { encodeOperation, type MultiPart } from './operation';
+import { OperationField } from './operation-table';
 
 /** Codecs for proto/grove/v1/recipe.proto. */
 
@@ -134,4 +139,22 @@ export function encodeHoldersList(list: HoldersList): Uint8Array {
 /** Returns null if the input is malformed. */
 export function decodeHoldersList(bytes: Uint8Array): HoldersList | null {
   return messageCodec.decode('FollowHoldersResponse', bytes);
+}
+
+/** The unary methods of queues and barriers, whose messages are used as they are generated. */
+export const recipeMethods = ['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'] as const;
+export type RecipeMethod = (typeof recipeMethods)[number];
+export type RecipeRequest<Method extends RecipeMethod> = Messages[`${Method}Request`];
+export type RecipeResponse<Method extends RecipeMethod> = Messages[`${Method}Response`];
+
+/** Encodes a multi that has the `encodedParts` of a caller, which stay as they were sent, followed by `parts`. */
+export function encodeMultiAfter(encodedParts: readonly Uint8Array[], parts: readonly MultiPart[]): Uint8Array {
+  const own = new ByteReader(encodeOperation({ type: 'multi', parts }));
+  const writer = new ByteWriter(256);
+  const begin = writer.beginMessage(OperationField.multi);
+  for (const part of encodedParts) writer.presentBytesField(1, part);
+  own.next();
+  writer.append(own.bytes());
+  writer.endMessage(begin);
+  return writer.take();
 }

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
+import { recipeMethods } from '@grove/wire';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { clientServices, methodPath, streamingMethods } from './client-protocol';
 import { coordinationRoutes, maintenanceRoutes } from './core-routes';
@@ -12,7 +13,7 @@ test('the served methods and their streaming modes match the .proto files', () =
   const single = {
     'grove.v1.CoordinationService': Object.keys(coordinationRoutes(engine, options)),
     'grove.v1.MaintenanceService': Object.keys(maintenanceRoutes(engine, options)).filter((name) => name !== 'SaveSnapshot'),
-    'grove.v1.RecipeService': ['Hold'],
+    'grove.v1.RecipeService': ['Hold', ...recipeMethods],
     'grove.v1.DiagnosticsService': ['ListSessions', 'ListTraffic', 'Examine', 'RecordBackup', 'Relay'],
     'grove.v1.HistoryService': ['GetHistoryInfo', 'PurgeHistory'],
   };

@@ -47,7 +47,7 @@ const inputClosedGraceMs: ReadonlyMap<string, number> = new Map([
   ['/grove.v1.CoordinationService/Watch', 0],
   ['/grove.v1.HistoryService/Restore', 0],
   ['/grove.v1.RecipeService/FollowHolders', 0],
-  ['/grove.v1.RecipeService/Hold', 1_000],
+  ...['Hold', 'TakeItem', 'EnterBarrier'].map((method) => [`/grove.v1.RecipeService/${method}`, 1_000] as const),
 ]);
 
 /** A Connect, gRPC-Web or plain JSON call. Methods see the same interface as for a gRPC call. */

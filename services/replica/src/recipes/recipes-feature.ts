@@ -1,6 +1,7 @@
-import { RecipeService } from '@grove/recipe-service';
+import { RecipeService, type Result } from '@grove/recipe-service';
+import type { Caller } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
-import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
+import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse, messageCodec, recipeMethods } from '@grove/wire';
 import { callFailure } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
@@ -13,34 +14,53 @@ export function recipesFeature({ configuration, clock, metrics, logger }: Core):
     serve: ({ engine, clients }) => {
       const holding = new RecipeService({ engine, clock });
       const limit = new StreamLimit(configuration.client.streamsMax, logger);
-      clients.addMethod('grove.v1.RecipeService', 'Hold', holdMethod(holding, metrics));
+      const add = <Request extends { readonly path: string }, Response>(name: string, method: BlockingMethod<Request, Response>): void =>
+        clients.addMethod('grove.v1.RecipeService', name, blockingMethod(name, method, metrics));
+      add('Hold', {
+        decode: decodeHoldRequest,
+        encode: encodeHoldResponse,
+        serve: (request, caller, reply) => holding.hold(request, { caller, credentials: request.credentials }, reply),
+      });
+      for (const name of recipeMethods) {
+        add(name, {
+          decode: (bytes) => messageCodec.decode(`${name}Request`, bytes),
+          encode: (response: object) => messageCodec.encode(`${name}Response`, response),
+          serve: (request, caller, reply) => holding.call(name, request, { caller, credentials: request.call.credentials }, reply),
+        });
+      }
       clients.addMethod('grove.v1.RecipeService', 'FollowHolders', followMethod(holding, limit, metrics));
     },
   };
 }
 
-/**
- * Implements the Hold RPC, which acquires a lock or a similar resource. Its latency is not recorded, because the latency includes the time
- * spent waiting for other holders.
- */
-function holdMethod(holding: RecipeService, metrics: Metrics): Method {
+interface BlockingMethod<Request, Response> {
+  readonly decode: (bytes: Uint8Array) => Request | null;
+  readonly encode: (response: Response) => Uint8Array;
+  readonly serve: (request: Request, caller: Caller, reply: (result: Result<Response>) => void) => { cancel(): void };
+}
+
+/** Implements a unary RPC that stops when its caller disconnects. Its latency is not recorded, because that includes waiting for others. */
+function blockingMethod<Request extends { readonly path: string }, Response>(
+  name: string,
+  { decode, encode, serve }: BlockingMethod<Request, Response>,
+  metrics: Metrics,
+): Method {
   return singleRequest((bytes, call) => {
-    const request = decodeHoldRequest(bytes);
+    const request = decode(bytes);
     if (request === null) {
-      fail(call, metrics, 'Hold', ErrorCode.MARSHALLINGERROR, 'malformed Hold request');
+      fail(call, metrics, name, ErrorCode.MARSHALLINGERROR, `malformed ${name} request`);
       return null;
     }
-    const { credentials, path } = request;
-    const held = holding.hold(request, { caller: call.caller, credentials }, (result) => {
+    const served = serve(request, call.caller, (result) => {
       if (!result.ok) {
-        fail(call, metrics, 'Hold', result.code, result.message, path, result.retryAfterMs);
+        fail(call, metrics, name, result.code, result.message, request.path, result.retryAfterMs);
         return;
       }
-      metrics.unaryCallsTotal.add('Hold', ErrorCode.OK);
-      call.write(encodeHoldResponse(result.value));
+      metrics.unaryCallsTotal.add(name, ErrorCode.OK);
+      call.write(encode(result.value));
       call.end();
     });
-    return { onClose: () => held.cancel() };
+    return { onClose: () => served.cancel() };
   });
 }
 

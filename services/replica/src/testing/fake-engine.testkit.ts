@@ -250,6 +250,8 @@ export class FakeEngine implements EngineApi {
     stat: () => null,
     childrenUpTo: () => [],
     ephemeralsOf: () => [],
+    read: () => null,
+    clusterTimeMs: () => 0,
     isNativeSession: () => false,
     largestWatchCount: () => 0,
     policy: () => null,

@@ -1,0 +1,190 @@
+import { ErrorCode, REQUEST_ID_REUSED } from '@grove/wire';
+import type { MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
+import { RECENT_FRACTION, confirmSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
+import type { RecipeServiceDeps } from './deps';
+import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
+import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
+import { asAuthenticated, type CallerAuth, type Result } from './ports';
+import { awaiting, check, fail, valueOf, type Task } from './task';
+import type { CallDetails } from './tree-calls';
+
+type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'id' | 'call'>;
+type WaitRequest = Pick<RecipeRequest<'TakeItem'>, 'timeoutMs' | 'token' | 'waitMs' | 'acl'>;
+
+/** The errors of a conditional write whose condition no longer holds. */
+export const CONFLICT_CODES: readonly number[] = [ErrorCode.NONODE, ErrorCode.NODEEXISTS, ErrorCode.BADVERSION];
+export const LOST = { state: 'lost', reason: 'this ID has expired or was released, or its znode was deleted; use a new ID' } as const;
+
+/**
+ * The caller of a queue or a barrier, during one call. Between calls, its only state is one ephemeral znode, whose name, session secret
+ * and request ID are derived from its ID, as for Hold. An ID therefore gets at most one znode, and any replica can serve any call.
+ */
+export class Participant {
+  readonly znode: string;
+  readonly keys: LockNodeKeys;
+  private readonly arrivedMs: number;
+  /** The caller's own session, if it has passed one. */
+  private readonly own: SessionKey | undefined;
+  private confirmation: Confirmation | null = null;
+
+  /** `znodeOf` receives the part of the znode's name that is unique to the caller. */
+  constructor(
+    readonly deps: RecipeServiceDeps,
+    private readonly request: Request,
+    private auth: CallerAuth,
+    znodeOf: (prefix: string) => string,
+  ) {
+    const { path, id, call } = request;
+    this.keys = deriveLockNodeKeys(path, id);
+    this.znode = znodeOf(this.keys.prefix);
+    this.arrivedMs = deps.ports.clock.nowMs();
+    this.own = call.sessionId === 0 ? undefined : { sessionId: call.sessionId, sessionSecret: call.sessionSecret };
+  }
+
+  /** Must be the first step. The credentials are verified once, because a call makes several requests. */
+  *authenticate(): Task<CallerAuth> {
+    const { own, auth, request } = this;
+    const { engine } = this.deps.ports;
+    const problem = idProblem(request.id);
+    check(problem === null, problem ?? '');
+    check(/^(\/[^/]+)+$/.test(request.path), 'the path must start with / and must not end with /, for example /queues/mail');
+    const identities = yield* valueOf<readonly string[]>((done) =>
+      own === undefined
+        ? engine.authenticate(auth.caller, auth.credentials, done)
+        : engine.authenticateInSession(own, auth.caller, auth.credentials, done),
+    );
+    return (this.auth = asAuthenticated(auth, identities));
+  }
+
+  /** Returns a znode's Stat on this replica, without checking permissions. */
+  peek(path = this.znode): Stat | null {
+    return this.deps.ports.engine.diagnosis.stat(path);
+  }
+
+  /** Executes an operation with the caller's permissions. Ends the call if it fails, except with one of the `expected` codes. */
+  *call<Kind extends UnaryKind>(
+    operation: Operation & { readonly type: Kind },
+    expected: readonly number[] | 'any' = [],
+    details: CallDetails = {},
+  ): Task<UnaryAnswer<Kind>> {
+    const options = { ...(this.own && { session: this.own }), minZxid: this.deps.ports.engine.appliedZxid, ...details };
+    const answer = yield* awaiting<UnaryAnswer<Kind>>((resume) => this.deps.calls.do(operation, this.auth, resume, options));
+    return answer.code === ErrorCode.OK || expected === 'any' || expected.includes(answer.code) ? answer : fail(answer);
+  }
+
+  /** Makes a conditional write in the session that owns the caller's znode. Returns false if a condition did not hold. */
+  *tryWrite(parts: readonly MultiPart[], node: Stat): Task<boolean> {
+    const expected = this.own === undefined ? [...CONFLICT_CODES, ErrorCode.SESSIONEXPIRED] : CONFLICT_CODES;
+    return (yield* this.call({ type: 'multi', parts }, expected, { session: this.sessionOf(node) })).code === ErrorCode.OK;
+  }
+
+  /** The options that make a write of the caller take effect at most once, and only under its locks. */
+  once(requestId = this.keys.requestId): CallDetails {
+    const { zxidBeforeFirstAttempt, lockSessionId } = this.request.call;
+    return { requestId, zxidBeforeFirstAttempt, lockSessionId };
+  }
+
+  /** Finds or creates the caller's znode, and renews its session. Returns when a wait must end, or null if the znode is gone. */
+  *enter({ timeoutMs, token, waitMs, acl }: WaitRequest, parents: boolean): Task<number | null> {
+    check(timeoutMs >= 0 && waitMs >= 0, 'timeout_ms and wait_ms must not be negative');
+    const isKnown = this.peek() !== null;
+    if (token === 0 && !isKnown) yield* this.create(timeoutMs, { acl, parents });
+    else {
+      // The rate limit must not cost the caller what it holds.
+      const details = { linearizable: true, isExempt: isKnown && token !== 0 };
+      yield* this.call({ type: 'exists', path: this.znode, watch: false }, [ErrorCode.NONODE], details);
+    }
+    const node = this.peek();
+    if (node === null) return null;
+    const { engine, clock } = this.deps.ports;
+    const session = this.sessionOf(node);
+    const confirmation =
+      this.confirmation ??
+      (yield* this.confirm((done) =>
+        engine.keepAlive(
+          session,
+          (result) =>
+            done(result.ok ? { ok: true, value: { ...result.value, atMs: clock.nowMs() - result.value.confirmedMsAgo } } : result),
+          this.auth.caller,
+        ),
+      ));
+    return confirmation && this.arrivedMs + waitMsOf(waitMs, confirmation.timeoutMs);
+  }
+
+  /** Returns the fields of a HELD response, or null if the session has ended. A first grant accepts an older confirmation, for speed. */
+  *held(node: Stat, isRenewal: boolean): Task<(ReturnType<typeof renewalOf> & { state: 'held'; sessionId: number }) | null> {
+    const { ports } = this.deps;
+    const session = this.sessionOf(node);
+    let { confirmation } = this;
+    if (confirmation === null || ports.clock.nowMs() - confirmation.atMs > confirmation.timeoutMs * (isRenewal ? RECENT_FRACTION : 1 / 3)) {
+      confirmation = yield* this.confirm((done) => confirmSession(ports, session, this.auth.caller, () => true, done));
+    }
+    return confirmation && { state: 'held', sessionId: session.sessionId, ...renewalOf(confirmation, this.arrivedMs) };
+  }
+
+  /** Uses up the ID, so that a delayed first call creates no znode. Afterwards, `peek` shows the znode if it exists. */
+  *consumeId(): Task<void> {
+    const parts = [{ type: 'check', path: this.znode, version: null }] as const;
+    const answer = yield* this.call({ type: 'multi', parts }, 'any', { requestId: this.keys.requestId });
+    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP, ErrorCode.SESSIONEXPIRED].includes(answer.code)) fail(answer);
+  }
+
+  /** Deletes the caller's znode and its `others`. Returns false if one of them has changed meanwhile. */
+  *leave(node: Stat, others: readonly string[] = []): Task<boolean> {
+    const session = this.sessionOf(node);
+    if (this.own !== undefined) {
+      const paths = [this.znode, ...others].filter((path) => this.peek(path) !== null);
+      return yield* this.tryWrite(
+        paths.map((path) => ({ type: 'delete', path, version: null, expectedMzxid: node.mzxid })),
+        node,
+      );
+    }
+    const { engine, clock } = this.deps.ports;
+    yield* valueOf<unknown>((done) =>
+      engine.closeSession(session, (result) =>
+        clock.defer(() => done(!result.ok && result.code === ErrorCode.SESSIONEXPIRED ? { ok: true, value: null } : result)),
+      ),
+    );
+    check(this.peek() === null, OTHER_SESSION);
+    return true;
+  }
+
+  /** Closes the session that was opened for the caller, if any. If that fails, the session expires. */
+  closeSession(sessionId: number): void {
+    if (this.own === undefined) this.deps.ports.engine.closeSession({ sessionId, sessionSecret: this.keys.secret }, () => undefined);
+  }
+
+  /** Returns null if the session has ended. */
+  private *confirm(start: (done: (result: Result<Confirmation>) => void) => void): Task<Confirmation | null> {
+    const result = yield* awaiting<Result<Confirmation>>(start);
+    if (result.ok) return (this.confirmation = result.value);
+    if (result.code !== ErrorCode.SESSIONEXPIRED) fail(result);
+    check(this.peek() === null || this.own !== undefined, OTHER_SESSION);
+    return null;
+  }
+
+  private sessionOf({ ownerSessionId: sessionId }: Stat): SessionKey {
+    check(this.own === undefined || this.own.sessionId === sessionId, OTHER_SESSION);
+    return this.own ?? { sessionId, sessionSecret: this.keys.secret };
+  }
+
+  private *create(timeoutMs: number, options: Pick<WaitRequest, 'acl'> & { readonly parents: boolean }): Task<void> {
+    const { engine, clock } = this.deps.ports;
+    const atMs = clock.nowMs();
+    const opened: SessionKey & { readonly timeoutMs?: number } =
+      this.own ??
+      (yield* valueOf<SessionKey & { readonly timeoutMs: number }>((done) =>
+        engine.openSession(timeoutMs, (result) => clock.defer(() => done(result)), this.auth.caller, this.keys.secret),
+      ));
+    const session = { sessionId: opened.sessionId, sessionSecret: opened.sessionSecret };
+    const create = { type: 'create', path: this.znode, data: new Uint8Array(0), kind: 'ephemeral', sequential: false, ...options } as const;
+    const answer = yield* this.call(create, 'any', { ...this.once(), session });
+    if (answer.code === ErrorCode.OK) {
+      if (opened.timeoutMs !== undefined) this.confirmation = { atMs, timeoutMs: opened.timeoutMs };
+      return;
+    }
+    // After an unknown outcome, the caller may already use the znode through another replica.
+    if (!UNKNOWN_OUTCOME_CODES.includes(answer.code)) this.closeSession(session.sessionId);
+    if (answer.message !== REQUEST_ID_REUSED && !CONFLICT_CODES.includes(answer.code)) fail(answer);
+  }
+}

@@ -1,0 +1,57 @@
+import { ErrorCode } from '@grove/wire';
+import type { Failure, Result } from './ports';
+
+/** Starts an operation that calls `resume` once. */
+type Step<T> = (resume: (value: T) => void) => void;
+
+/** A call that is written as a generator. Unlike an async function, it needs no microtasks, so the simulator decides when it runs. */
+export type Task<T> = Generator<Step<unknown>, T, unknown>;
+
+class TaskFailure extends Error {
+  constructor(readonly failure: Failure) {
+    super(failure.message);
+  }
+}
+
+/** Ends the call with an error. */
+export function fail({ code, message, retryAfterMs }: Omit<Failure, 'ok'>): never {
+  throw new TaskFailure({ ok: false, code, message, retryAfterMs });
+}
+
+export function check(condition: boolean, message: string): void {
+  if (!condition) fail({ code: ErrorCode.BADARGUMENTS, message });
+}
+
+export function* awaiting<T>(step: Step<T>): Task<T> {
+  return (yield step) as T;
+}
+
+/** Returns the value of an operation, or ends the call with its error. */
+export function* valueOf<T>(start: (done: (result: Result<T>) => void) => void): Task<T> {
+  const result = yield* awaiting<Result<T>>(start);
+  return result.ok ? result.value : fail(result);
+}
+
+/** Runs a task and replies with its result. Cancelling runs the task's `finally` blocks, which must not yield. */
+export function runTask<T>(task: Task<T>, reply: (result: Result<T>) => void): { cancel(): void } {
+  let isCancelled = false;
+  const resume = (value?: unknown): void => {
+    if (isCancelled) return;
+    let next: IteratorResult<Step<unknown>, T>;
+    try {
+      next = task.next(value);
+    } catch (error) {
+      if (!(error instanceof TaskFailure)) throw error;
+      return reply(error.failure);
+    }
+    if (next.done === true) reply({ ok: true, value: next.value });
+    else next.value(resume);
+  };
+  resume();
+  return {
+    cancel: () => {
+      isCancelled = true;
+      task.return(undefined as T);
+    },
+  };
+}

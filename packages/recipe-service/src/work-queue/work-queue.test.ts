@@ -1,0 +1,189 @@
+import type { DiagnosisApi } from '@grove/engine';
+import { ErrorCode, encodeUtf8 } from '@grove/wire';
+import { QueueTestCluster, creation, encodePart, path } from './work-queue.testkit';
+
+const withCode = (code: number): Error => expect.objectContaining({ code }) as Error;
+let world: QueueTestCluster;
+beforeEach(() => {
+  world = new QueueTestCluster();
+});
+
+/** Takes `count` items at alternating replicas, and fails those whose text starts with `bad`. */
+function drain(count: number): unknown[] {
+  return Array.from({ length: count }, (_, n) => {
+    const item = world.take(1 + (n % 3));
+    if (item.text?.startsWith('bad') === true) world.call(1, 'ReleaseItem', { ...item, retryDelayMs: 0 });
+    else world.call(2, 'CompleteItem', item);
+    return item.text;
+  });
+}
+
+function openSession() {
+  let session = { sessionId: 0, sessionSecret: new Uint8Array(0) as Uint8Array };
+  world.cluster.replica(1).engine?.openSession(30_000, (result) => (session = result.ok ? result.value : session));
+  world.cluster.clock.until(() => session.sessionId !== 0);
+  return { ...session, linearizable: false, minZxid: 0 };
+}
+
+test('items are taken by priority and then by age, and nothing is left behind', () => {
+  world.put('b');
+  world.put('d', { priority: 999 });
+  world.put('c');
+  world.put('a', { priority: 0 });
+  expect(drain(4)).toEqual(['a', 'b', 'c', 'd']);
+  world.cluster.clock.run(100);
+  expect(['entries', 'taken', 'attempts', 'line'].flatMap((name) => world.children(`${path}/${name}`))).toEqual([]);
+  expect(world.sessions()).toBe(0);
+  world.cluster.clock.run(10_000);
+  expect([1, 2, 3].map((id) => world.holding(id).pathsInUse)).toEqual([0, 0, 0]);
+});
+
+test('a put that is repeated on every replica adds one item', () => {
+  const request = { path, id: world.newId(), data: encodeUtf8('a') };
+  for (const call of [1, 2, 3].map((id) => world.start(id, 'PutItem', request))) expect(world.answerOf(call).ok).toBe(true);
+  expect(world.children(`${path}/entries`)).toEqual(['entry-100-0000000000']);
+});
+
+test('a take that is repeated on every replica claims one item', () => {
+  for (const text of ['a', 'b', 'c']) world.put(text);
+  const request = { path, id: world.newId() };
+  const answers = [1, 2, 3].map((id) => world.start(id, 'TakeItem', request)).map((call) => world.answerOf(call));
+  for (const answer of answers) expect(answer).toMatchObject({ value: { state: 'held', item: 'entry-100-0000000000', attempt: 1 } });
+  expect(world.children(`${path}/taken`)).toHaveLength(1);
+});
+
+test('a waiting take returns as soon as an item is added, or a delay has passed', () => {
+  const { clock } = world.cluster;
+  const calls = [2, 3].map((id) => world.start(id, 'TakeItem', { path, id: world.newId(), waitMs: 5_000 }));
+  clock.run(500);
+  const startMs = clock.nowMs;
+  world.put('later', { delayMs: 2_000, priority: 0 });
+  world.put('now');
+  clock.until(() => calls.some(({ answer }) => answer !== null));
+  expect(clock.nowMs - startMs).toBeLessThan(50);
+  clock.until(() => calls.every(({ answer }) => answer !== null));
+  expect(clock.nowMs - startMs).toBeGreaterThanOrEqual(2_000);
+  expect(clock.nowMs - startMs).toBeLessThan(2_200);
+  expect(world.children(`${path}/taken`)).toHaveLength(2);
+});
+
+test('a delayed item takes its place among the others when it is due', () => {
+  world.put('b', { delayMs: 100 });
+  world.put('a');
+  world.cluster.clock.run(200);
+  world.put('c');
+  expect(drain(3)).toEqual(['a', 'b', 'c']);
+});
+
+test('retries alternate with new items, and go round-robin', () => {
+  for (const text of ['bad1', 'a', 'bad2', 'b', 'c']) world.put(text);
+  expect(drain(10)).toEqual(['bad1', 'a', 'bad1', 'bad2', 'bad1', 'b', 'bad2', 'c', 'bad1', 'bad2']);
+});
+
+test('the backoff starts after the second failure, and applies on every replica', () => {
+  world.put('bad');
+  for (const replica of [1, 2]) world.call(replica, 'ReleaseItem', { ...world.take(replica), retryDelayMs: 500 });
+  expect(world.take(3).state).toBe('queued');
+  expect(world.take(3, { waitMs: 600 })).toMatchObject({ state: 'held', attempt: 3 });
+});
+
+test('P12 an item goes to the next worker only after the hold has expired, and the first worker cannot complete it', () => {
+  world.put('a');
+  const startMs = world.cluster.clock.nowMs;
+  const first = world.take();
+  const second = world.take(2, { timeoutMs: 20_000, waitMs: 10_000 });
+  expect(second).toMatchObject({ state: 'held', attempt: 2, text: 'a' });
+  expect(world.cluster.clock.nowMs - startMs).toBeGreaterThan(first.validMs ?? Infinity);
+  expect(second.token).toBeGreaterThan(first.token ?? Infinity);
+  expect(world.call(3, 'TakeItem', first).state).toBe('lost');
+  const parts = [encodePart(creation('/result'))];
+  expect(() => world.call(1, 'CompleteItem', { ...first, parts })).toThrow(withCode(ErrorCode.LOCKEXPIRED));
+  expect(() => world.call(1, 'CompleteItem', { ...second, id: first.id, parts })).toThrow(withCode(ErrorCode.LOCKEXPIRED));
+  world.call(1, 'ReleaseItem', first);
+  expect(world.children('/')).not.toContain('result');
+  expect(world.call(3, 'TakeItem', second).state).toBe('held');
+});
+
+test('renewals keep an item beyond the timeout, until its claim is deleted', () => {
+  world.put('a');
+  const item = world.take();
+  for (let n = 0; n < 10; n += 1) {
+    world.cluster.clock.run(1_000);
+    expect(world.call(1 + (n % 3), 'TakeItem', item)).toMatchObject({ state: 'held', token: item.token });
+  }
+  world.do({ type: 'delete', path: item.znode ?? '', version: null });
+  expect(world.call(2, 'TakeItem', item).state).toBe('lost');
+});
+
+test("a completion applies the caller's parts once, and can be tried again after a part has failed", () => {
+  world.put('a');
+  const item = world.take();
+  const failing = [encodePart({ type: 'check', path: '/missing', version: null })];
+  expect(() => world.call(1, 'CompleteItem', { ...item, parts: failing })).toThrow(withCode(ErrorCode.NONODE));
+  for (const replica of [1, 2, 3]) world.call(replica, 'CompleteItem', { ...item, parts: [encodePart(creation('/results/', true))] });
+  expect(world.children('/results')).toHaveLength(1);
+  expect(world.children(`${path}/entries`)).toEqual([]);
+});
+
+describe("in the caller's own session", () => {
+  test('a take that arrives after the release or the completion claims nothing', () => {
+    const call = openSession();
+    for (const text of ['a', 'b']) world.put(text);
+    const released = { path, id: world.newId(), call };
+    world.call(1, 'ReleaseItem', released);
+    const completed = world.take(1, { call });
+    world.call(2, 'CompleteItem', completed);
+    for (const request of [released, { ...completed, token: 0 }]) expect(world.call(3, 'TakeItem', request).state).toBe('lost');
+    expect(world.children(`${path}/taken`)).toEqual([]);
+  });
+
+  test('a release returns an item whose response was lost, and counts no attempt', () => {
+    const call = openSession();
+    world.put('a');
+    world.call(2, 'ReleaseItem', { ...world.take(1, { call }), token: 0 });
+    expect(world.take(3)).toMatchObject({ text: 'a', attempt: 1 });
+  });
+
+  test("a release returns the item although the worker's znode was deleted", () => {
+    const call = openSession();
+    world.put('a');
+    const item = world.take(1, { call });
+    world.do({ type: 'delete', path: `${path}/line`, version: null, subtree: true });
+    world.call(2, 'ReleaseItem', item);
+    expect(world.take(3)).toMatchObject({ text: 'a', attempt: 2 });
+  });
+
+  test.each(['TakeItem', 'ReleaseItem'] as const)('%s without that session is refused', (method) => {
+    world.put('a');
+    const item = world.take(1, { call: openSession() });
+    expect(() => world.call(2, method, { ...item, call: null })).toThrow('another session');
+  });
+});
+
+test.each([
+  ['PutItem', { id: 'short' }, 'id must be'],
+  ['PutItem', { priority: 1_000 }, 'priority must be'],
+  ['PutItem', { delayMs: 1e14 }, 'delay_ms must be'],
+  ['TakeItem', { path: '/queue/' }, 'must not end with /'],
+  ['TakeItem', { waitMs: -1 }, 'must not be negative'],
+  ['CompleteItem', { token: 5, item: '../line' }, 'token and item must be'],
+] as const)('%s refuses %j', (method, fields, message) => {
+  expect(() => world.call(1, method, { path, id: world.newId(), ...fields })).toThrow(message);
+});
+
+test('a take and its completion read the same number of znodes with 100 and with 10,000 items, half of them failing', () => {
+  const readsOf = (items: number): number => {
+    world = new QueueTestCluster();
+    const names = Array.from({ length: items }, (_, n) => `entry-100-${String(n).padStart(10, '0')}`);
+    const data = encodeUtf8('{"count":3,"delayMs":60000}');
+    world.do({ type: 'multi', parts: names.map((name) => creation(`${path}/entries/${name}`)) });
+    world.do({ type: 'multi', parts: names.slice(0, items / 2).map((name) => ({ ...creation(`${path}/attempts/${name}`), data })) });
+    world.call(1, 'CompleteItem', world.take());
+    world.cluster.clock.run(100);
+    const read = jest.spyOn(world.cluster.replica(1).engine?.diagnosis as DiagnosisApi, 'read');
+    for (let n = 0; n < 10; n += 1) world.call(1, 'CompleteItem', world.take());
+    expect(read.mock.calls.filter(([{ type }]) => type === 'getChildren')).toEqual([]);
+    return read.mock.calls.length;
+  };
+  expect(readsOf(10_000)).toBe(readsOf(100));
+});
