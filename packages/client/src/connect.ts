@@ -90,7 +90,7 @@ function startSession(core: SessionCore, connectTimeoutMs: number, target: Targe
       stopWatching();
       clearTimeout(timer);
       if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
-      else if (state === 'AUTH_FAILED') reject(new GroveError(ErrorCode.AUTHFAILED, '', core.ending?.message ?? ''));
+      else if (state === 'AUTH_FAILED') reject(new GroveError(ErrorCode.AUTHFAILED, '', core.ending?.message, 0, 0, core.ending?.cause));
       else
         reject(
           core.mismatch ??
@@ -98,6 +98,9 @@ function startSession(core: SessionCore, connectTimeoutMs: number, target: Targe
               ErrorCode.CONNECTIONLOSS,
               '',
               `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
+              0,
+              0,
+              'CONNECT_TIMEOUT',
             ),
         );
     });
@@ -120,7 +123,7 @@ async function confirmCluster(client: GroveClient, core: SessionCore, check: Pro
   const ended = new Promise<never>((_, reject) => {
     stop = core.onState(() => {
       const { ending } = core;
-      if (ending !== null) reject(core.mismatch ?? new GroveError(ending.code, '', ending.message));
+      if (ending !== null) reject(core.mismatch ?? new GroveError(ending.code, '', ending.message, 0, 0, ending.cause));
     });
   });
   try {

@@ -2,7 +2,6 @@
 import { connect } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { dialOptions } from '@grove/http2';
-import { ErrorCode } from '@grove/wire';
 import { GREETING_MS_MAX, greet } from './greeting';
 import type { GroveError } from './session/grove-error';
 import { hostAndPort } from './session-stream';
@@ -165,5 +164,5 @@ export function watchForMistakes(target: Target, hasFailed: () => boolean, onMis
 
 /** Returns true if a call failed because it was sent to a peer port. Another endpoint can still serve it. */
 export function isPeerPort(error: GroveError): boolean {
-  return error.code === ErrorCode.UNIMPLEMENTED && error.message.includes("Grove's peer port");
+  return error.causeName === 'PEER_PORT';
 }

@@ -1,7 +1,7 @@
 import { Client, Metadata, connectivityState, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc-js';
 import { lookupProblem } from '@grove/http2';
-import { CLIENT_NAME_METADATA, CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
+import { ErrorTrailer, CLIENT_NAME_METADATA, CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
 import type { StatusDetails } from '@grove/wire';
 import { clientNameHeader } from './client-name';
 import { hostnameOf, parseEndpoint } from './endpoints';
@@ -61,7 +61,8 @@ export function connected(channel: Client, endpoint: string, deadlineMs: number)
       if (state === connectivityState.READY) resolve();
       else if (error !== undefined || state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
         const problem = lookupProblem(hostnameOf(endpoint) ?? '');
-        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached${problem === null ? '' : `: ${problem}`}`));
+        const detail = `${endpoint} cannot be reached${problem === null ? '' : `: ${problem}`}`;
+        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', detail, 0, 0, problem === null ? 'UNREACHABLE' : ''));
       } else at.watchConnectivityState(state, deadlineMs, check);
     };
     check();
@@ -142,10 +143,11 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
   if (details?.clusterId !== undefined && target !== undefined && target.cluster !== null) {
     return new ClusterMismatchError(target.cluster, { endpoint: target.endpoint, clusterId: details.clusterId });
   }
+  const cause = error.metadata instanceof Metadata ? String(error.metadata.get(ErrorTrailer.cause)[0] ?? '') : '';
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
     const reportedPath = target?.chroot ? (target.chroot.toClient(details.path) ?? '') : details.path;
-    return new GroveError(code, reportedPath || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs);
+    return new GroveError(code, reportedPath || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs, cause);
   }
   switch (error.code) {
     case grpcStatus.UNAVAILABLE:
@@ -154,7 +156,7 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
     case grpcStatus.DEADLINE_EXCEEDED:
       return new GroveError(ErrorCode.OPERATIONTIMEOUT, path, error.details);
     case grpcStatus.UNIMPLEMENTED:
-      return new GroveError(ErrorCode.UNIMPLEMENTED, path, error.details);
+      return new GroveError(ErrorCode.UNIMPLEMENTED, path, error.details, 0, 0, cause);
     case grpcStatus.RESOURCE_EXHAUSTED:
       return new GroveError(ErrorCode.THROTTLEDOP, path, error.details);
     default:

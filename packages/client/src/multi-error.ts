@@ -21,7 +21,14 @@ export class MultiError extends GroveError {
     readonly results: readonly MultiPartResult[],
   ) {
     const part = results.findIndex(({ code }) => code !== 0 && code !== ErrorCode.RUNTIMEINCONSISTENCY);
-    super(error.code, '', `operation ${part + 1} of ${results.length}${error.detail === '' ? '' : `: ${error.detail}`}`, error.zxid);
+    super(
+      error.code,
+      '',
+      `operation ${part + 1} of ${results.length}${error.detail === '' ? '' : `: ${error.detail}`}`,
+      error.zxid,
+      0,
+      error.causeName,
+    );
     this.detail = error.detail;
   }
 }

@@ -78,7 +78,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       this.resolve(unless.value);
       return;
     }
-    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs);
+    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs, response.cause);
     const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
   }

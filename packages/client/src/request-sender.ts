@@ -99,7 +99,7 @@ export class RequestSender {
     return new Promise<T>((resolve, reject) => {
       const check = (): void => {
         const { ending } = this.core;
-        if (ending !== null) reject(new GroveError(ending.code, '', ending.message));
+        if (ending !== null) reject(new GroveError(ending.code, '', ending.message, 0, 0, ending.cause));
       };
       stop = this.core.onState(check);
       check();

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@grpc/grpc-js';
-import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
+import { isTransient, ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -63,15 +63,6 @@ export interface WriteOnceOptions extends UnaryOptions {
   /** Credentials for this call, in addition to the connection's identities. Default: none. */
   readonly identities?: readonly Credential[];
 }
-
-/** Errors that are safe to retry with the same request ID. */
-const retryableCodes = new Set<number>([
-  ErrorCode.CONNECTIONLOSS,
-  ErrorCode.OUTCOMEUNKNOWN,
-  ErrorCode.OPERATIONTIMEOUT,
-  ErrorCode.THROTTLEDOP,
-  ErrorCode.WRONGCLUSTER,
-]);
 
 /** Errors that a replica can return without looking up the request ID. They say nothing about an earlier attempt. */
 const inconclusiveCodes = new Set<number>([
@@ -159,7 +150,7 @@ export async function writeOnce(
         if (!(error instanceof GroveError)) throw error;
         if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);
         const isMisdirected = isPeerPort(error) && addresses.length > 1;
-        if (!(retryableCodes.has(error.code) || isMisdirected) || finalErrors.has(error)) throw error;
+        if (!(isTransient(error.code) || error.code === ErrorCode.WRONGCLUSTER || isMisdirected) || finalErrors.has(error)) throw error;
         isInFlight = false;
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;

@@ -1,6 +1,7 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import type { PolicyView } from '@grove/tree';
 import type {
+  ErrorCause,
   Affiliation,
   ImportBatch,
   ImportPhase,
@@ -227,8 +228,8 @@ export interface PartSink {
   send(part: Uint8Array): void;
   /** Returns the number of bytes passed to `send` that are still buffered in this process. */
   backlogBytes(): number;
-  /** Ends the stream. Code 0 means that all messages were sent. */
-  end(code: number, message: string, retryAfterMs?: number): void;
+  /** Ends the stream. Code 0 means that all messages were sent. `cause` is needed only if it has no fixed message. */
+  end(code: number, message: string, retryAfterMs?: number, cause?: ErrorCause): void;
 }
 
 /** An authenticated call of HistoryService. */

@@ -693,6 +693,20 @@ describe('handcrafted frames', () => {
     expect(client.written).toBeGreaterThan(60_000);
   });
 
+  test('a protocol error during a drain does not raise the last stream ID to that of a refused call', async () => {
+    const echo = new Echo();
+    const client = await raw(await echo.listen());
+    client.socket.write(Buffer.concat([PREFACE, call(1)]));
+    await until(() => echo.open.length === 1);
+    echo.connections[0]?.drain();
+    await until(() => client.received().includes('farewell'));
+    const acknowledgement = smallFrame(frameType.ping, flag.ack, 0, Buffer.from('farewell'));
+    client.socket.write(Buffer.concat([acknowledgement, call(3), smallFrame(frameType.pushPromise, 0, 1, Buffer.alloc(4))]));
+    await until(() => client.isClosed());
+    const payload = client.received().subarray(-8);
+    expect([payload.readUInt32BE(0), payload.readUInt32BE(4)]).toEqual([1, errorCode.protocolError]);
+  });
+
   test('a draining server accepts calls until the client acknowledges the GOAWAY, then reports the last accepted stream', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());

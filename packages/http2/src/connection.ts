@@ -150,6 +150,8 @@ export class Connection implements FrameEvents, Reader {
    * has acknowledged that GOAWAY.
    */
   private drainState: 'no' | 'announced' | 'acknowledged' = 'no';
+  /** The last stream ID of the latest GOAWAY. A later GOAWAY must not raise it (RFC 9113, section 6.8). */
+  private goawayLast = WINDOW_BYTES_MAX;
   private readonly openedMs = performance.now();
   private drainTimer: NodeJS.Timeout | null = null;
   private readonly whenDrained: (() => void)[] = [];
@@ -667,7 +669,8 @@ export class Connection implements FrameEvents, Reader {
   /** Sends GOAWAY. `last` is the highest stream ID that has been processed or may still be processed. */
   private sendGoaway(code: ErrorCode, last = this.role === 'server' ? this.lastCall : 0): void {
     const payload = Buffer.alloc(8);
-    payload.writeUInt32BE(last, 0);
+    this.goawayLast = Math.min(this.goawayLast, last);
+    payload.writeUInt32BE(this.goawayLast, 0);
     payload.writeUInt32BE(code, 4);
     this.outbox.push(smallFrame(frameType.goaway, 0, 0, payload));
     this.outbox.flush();

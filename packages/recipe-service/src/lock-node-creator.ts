@@ -1,5 +1,5 @@
 import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
-import { ErrorCode, REQUEST_ID_REUSED, type HoldRequest } from '@grove/wire';
+import { ErrorCode, causeOf, type HoldRequest } from '@grove/wire';
 import type { Confirmation, SessionKey } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
 import { childOf } from './path-queue';
@@ -150,7 +150,7 @@ export class LockNodeCreator {
         if (request.session === undefined && !UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
         // A failed create also uses up the caller's ID. A create can fail, for example, if the empty lock path was deleted automatically
         // after it was read.
-        if (ID_CONSUMING_CODES.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
+        if (ID_CONSUMING_CODES.includes(code) || causeOf(message) === 'REQUEST_ID_REUSED') done({ ok: true, value: { takenZxid: zxid } });
         else done({ ok: false, code, message, retryAfterMs });
       },
       { session, requestId: keys.requestId, zxidBeforeFirstAttempt: request.zxidBeforeFirstAttempt ?? 0 },

@@ -121,6 +121,7 @@ test.each(seeds)('random responses round-trip, including through the generated c
           seen++;
           expect({ ...view, resultStart: 0, resultEnd: 0 }).toEqual({
             id: 77,
+            cause: '',
             zxid,
             code,
             message: 'why',
@@ -267,7 +268,7 @@ test.each([true, false])('server frames are decoded in the order in which they w
       [1, 9, -101, 'no', 5, 0],
       [2, 10, 30, 400],
       [11, [7]],
-      [-112, 'gone'],
+      [-112, 'gone', ''],
     ]);
   }
 });

@@ -125,10 +125,9 @@ test('every SHA-1 hash is accepted, and a longer hash only for ZooKeeper', () =>
   expect(check('import', sha256)).toThrow('no login can match');
 });
 
-describe.each([
-  new GroveError(ErrorCode.NOAUTH, '', 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)'),
-  new CliError('h:1: NOAUTH: only a superuser can save: authenticate as a superuser (see --superuser-digest and --superuser-x509)'),
-])('$message', (error) => {
+const notSuperuser = new GroveError(ErrorCode.NOAUTH, '', 'any text', 0, 0, 'SUPERUSER_REQUIRED');
+
+describe.each([notSuperuser, Object.assign(new CliError('h:1: NOAUTH: any text'), { cause: notSuperuser })])('$message', (error) => {
   test.each([
     [[], 'pass --auth digest:USER:PASSWORD'],
     [[{ scheme: 'digest', credential: 'admin:secret' }], '"admin" does not match'],
@@ -152,6 +151,6 @@ test('a refusal shows the identity of the client certificate', () => {
 });
 
 test('a credential without a scheme is answered with the scheme for each kind of user', () => {
-  const error = new GroveError(ErrorCode.AUTHFAILED, '', "unsupported authentication scheme 'super'");
+  const error = new GroveError(ErrorCode.AUTHFAILED, '', 'any text', 0, 0, 'UNSUPPORTED_SCHEME');
   expect(formatError(error)).toContain('digest:USER:PASSWORD for the superuser');
 });

@@ -104,6 +104,21 @@ describe('on a replica', () => {
     return { responses, ended: once(opened, 'error') as Promise<[ServiceError]> };
   }
 
+  test.each(['service_config', 'service_config_one_address'])(
+    'grpc-js accepts %s.json, and gets the trailers of an error',
+    async (name) => {
+      const options = { 'grpc.service_config': textOf(`proto/grove/v1/${name}.json`) };
+      const configured = new Client(`ipv4:${cluster.endpoint(1)}`, credentials.createInsecure(), options);
+      const { path, requestSerialize, responseDeserialize } = methodOf('GetData');
+      const error = await new Promise<ServiceError | null>((resolve) => {
+        configured.makeUnaryRequest(path, requestSerialize, responseDeserialize, { path: 'relative' }, resolve);
+      });
+      configured.close();
+      expect(error?.metadata.getMap()).toMatchObject({ 'grove-error': 'BADARGUMENTS', 'grove-cause': 'INVALID_PATH' });
+      expect(error?.metadata.get('grove-retry-after-ms')).toEqual([]);
+    },
+  );
+
   const lock = (path: string, caller: string): object => ({ path, id: caller.repeat(16) });
 
   // This test comes first, because the replica watches lock queues itself.

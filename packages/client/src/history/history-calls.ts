@@ -44,9 +44,8 @@ function interruptedWriteError(path: string, cause: unknown): GroveError {
 }
 
 /** Restates one replica's COMPACTED error as the result of asking all replicas. */
-function compactedEverywhere({ code, path, message, zxid }: GroveError): GroveError {
-  const detail = message.slice(`${new GroveError(code, path).message}: `.length);
-  return new GroveError(code, path, `every reachable replica was asked, and one reported: ${detail}`, zxid);
+function compactedEverywhere({ code, path, detail, zxid, causeName }: GroveError): GroveError {
+  return new GroveError(code, path, `every reachable replica was asked, and one reported: ${detail}`, zxid, 0, causeName);
 }
 
 /** The state that the attempts of one call share. */

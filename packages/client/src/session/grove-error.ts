@@ -22,9 +22,11 @@ export class GroveError extends Error {
   readonly zxid: number;
   /** The delay before the operation should be retried, in milliseconds. It is 0 for every error except THROTTLEDOP. */
   readonly retryAfterMs: number;
+  /** A stable name that tells apart the errors with this code, such as `WRONG_PASSWORD`; empty if the cause has none. */
+  readonly causeName: string;
 
   /** Builds an error whose message joins the code's name, the path and `detail`. */
-  constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {
+  constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0, causeName = '') {
     const name = errorName(code);
     super([name, abbreviated(path), detail].filter((part) => part !== '').join(': '));
     this.name = name;
@@ -33,6 +35,7 @@ export class GroveError extends Error {
     this.detail = detail;
     this.zxid = zxid;
     this.retryAfterMs = retryAfterMs;
+    this.causeName = causeName;
   }
 }
 brandError(GroveError, 'GroveError');

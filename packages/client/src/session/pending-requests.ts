@@ -18,6 +18,7 @@ export class Answer {
   /** The zxid of the write, or of the state that was read. 0 for a client-side failure. */
   zxid = 0;
   message = '';
+  cause = '';
   retryAfterMs = 0;
   private frame = noBytes;
   /** A copy of part of the frame, starting at `copyStart`. */
@@ -61,6 +62,7 @@ export class Answer {
     this.code = view.code;
     this.zxid = view.zxid;
     this.message = view.message;
+    this.cause = view.cause;
     this.retryAfterMs = view.retryAfterMs;
     this.frame = frame;
     this.resultField = view.resultField;
@@ -69,10 +71,11 @@ export class Answer {
     return this;
   }
 
-  showFailure(code: number, message: string): this {
+  showFailure(code: number, message: string, cause = ''): this {
     this.code = code;
     this.zxid = 0;
     this.message = message;
+    this.cause = cause;
     this.retryAfterMs = 0;
     this.resultField = 0;
     return this;

@@ -110,7 +110,7 @@ export class SessionCore implements SessionResponseVisitor {
   private closeRequested = false;
   /** True once the session has requested an ephemeral znode. Deletions are not tracked, because other clients can make them too. */
   private mayOwnZnodes = false;
-  private end: { readonly code: number; readonly message: string } | null = null;
+  private end: { readonly code: number; readonly message: string; readonly cause: string } | null = null;
 
   constructor(
     private readonly options: SessionOptions,
@@ -190,7 +190,7 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /** The reason that the session ended; null while it is alive. */
-  get ending(): { readonly code: number; readonly message: string } | null {
+  get ending(): { readonly code: number; readonly message: string; readonly cause: string } | null {
     return this.end;
   }
 
@@ -311,8 +311,8 @@ export class SessionCore implements SessionResponseVisitor {
     this.writer.flush(attempt, nowMs, isOutdated);
   };
 
-  private fail(request: PendingRequest, code: number, message: string): void {
-    this.deliver(request, this.response.showFailure(code, message));
+  private fail(request: PendingRequest, code: number, message: string, cause = ''): void {
+    this.deliver(request, this.response.showFailure(code, message, cause));
   }
 
   // Methods that open and close connections.
@@ -591,7 +591,7 @@ export class SessionCore implements SessionResponseVisitor {
     for (const listener of [...this.accessListeners]) guard(this.ports.clock, listener);
   }
 
-  onEnded(code: number, message: string): void {
+  onEnded(code: number, message: string, cause = ''): void {
     const attempt = this.attempt;
     if (attempt === null) return;
     const reason = [errorName(code), message].filter((part) => part !== '').join(': ');
@@ -603,7 +603,7 @@ export class SessionCore implements SessionResponseVisitor {
         else this.finish('EXPIRED', code, message);
         return;
       case ErrorCode.AUTHFAILED:
-        this.finish('AUTH_FAILED', code, message);
+        this.finish('AUTH_FAILED', code, message, cause);
         return;
       case ErrorCode.SESSIONMOVED:
         // An attach request that this client abandoned may have been applied late, which would have moved the session away from this
@@ -637,9 +637,9 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /** Enters a terminal state and fails all outstanding requests. */
-  private finish(state: 'EXPIRED' | 'CLOSED' | 'AUTH_FAILED', code: number, message: string): void {
+  private finish(state: 'EXPIRED' | 'CLOSED' | 'AUTH_FAILED', code: number, message: string, cause = ''): void {
     if (this.end !== null) return;
-    this.end = { code, message };
+    this.end = { code, message, cause };
     if (this.retryTimer !== null) this.ports.clock.clearTimer(this.retryTimer);
     this.retryTimer = null;
     this.monitor.stop();
@@ -652,7 +652,7 @@ export class SessionCore implements SessionResponseVisitor {
     for (const request of this.pending.drain()) {
       if (request.isInternal) continue;
       const isUnknown = request.sequence !== 0 && request.type !== 'close';
-      this.fail(request, isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message);
+      this.fail(request, isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message, isUnknown ? '' : cause);
     }
   }
 

@@ -4,14 +4,11 @@ import { ErrorNote } from '../components';
 import { UserText } from '../user-text';
 
 /** Returns the cause and the remedy of an error that is specific to the history, or null for other errors. */
-export function explainHistoryError({ code, reason, message }: CallError): readonly [cause: string, remedy: string] | null {
+export function explainHistoryError({ code, reason }: CallError): readonly [cause: string, remedy: string] | null {
   if (code === 'unimplemented') {
     return ['The history is disabled.', 'To record changes, start the replicas with a --history-retention-ms greater than 0.'];
   }
-  if (reason === 'COMPACTED') {
-    if (message.includes('ZooKeeper')) return ['ZooKeeper was authoritative at that moment.', 'Choose a moment when Grove was.'];
-    return ['That moment is not retained.', 'Choose a later moment, or recover an earlier state from a backup.'];
-  }
+  if (reason === 'COMPACTED') return ['That moment is not retained.', 'Choose another moment.'];
   if (reason === 'LISTTOOLONG') return ['This subtree is too large for one query.', 'Open a smaller subtree, or exclude the descendants.'];
   return null;
 }

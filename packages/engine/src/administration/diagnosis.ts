@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import { Feature, ZOOKEEPER_MARKER } from '@grove/tree';
 import type { PolicyView, ReadOutcome } from '@grove/tree';
-import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
+import { CauseMessage, ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation, QuotaUse, ResultOf, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
@@ -11,9 +11,7 @@ import type { EngineOptions } from '../options';
 import { caughtUpMembers } from './inspection';
 import { listSessions } from './session-list';
 
-const SUPERUSER_REQUIRED =
-  'this operation requires a superuser: authenticate as a superuser ' + '(see --superuser-digest, --superuser-x509 and the admin role)';
-const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_REQUIRED };
+const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: CauseMessage.SUPERUSER_REQUIRED };
 
 const NO_TRAFFIC: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
 

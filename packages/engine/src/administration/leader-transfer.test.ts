@@ -47,10 +47,10 @@ test('a follower names the leader, and an invalid target is rejected', () => {
   expect(transfer(cluster, others[0] ?? leader, null)).toBe(
     `replica ${others[0]?.id} is not the leader; send the request to replica ${leader.id}`,
   );
-  expect(transfer(cluster, leader, 9)).toBe('cannot transfer leadership: replica 9 is not a voter');
+  expect(transfer(cluster, leader, 9)).toContain('cannot transfer leadership: replica 9 is not a voter;');
   expect(transfer(cluster, leader, leader.id)).toBe(`replica ${leader.id} leads`);
   const alone = running(1);
-  expect(transfer(alone.cluster, alone.leader, null)).toBe('cannot transfer leadership: there is no other voter');
+  expect(transfer(alone.cluster, alone.leader, null)).toContain('cannot transfer leadership: there is no other voter;');
 });
 
 test('reports an error if the target is down', () => {

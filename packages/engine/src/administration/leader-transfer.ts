@@ -32,7 +32,7 @@ export function transferLeadership(context: Context | null, to: ReplicaId | null
   if (to === null ? others.length === 0 : !others.includes(to)) {
     refuse(
       ErrorCode.BADARGUMENTS,
-      `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}`,
+      `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}; \`grove member list\` shows the IDs and roles`,
     );
     return;
   }

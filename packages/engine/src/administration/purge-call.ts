@@ -1,5 +1,5 @@
 import type { ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode } from '@grove/wire';
+import { CauseMessage, EntryKind, ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
 import { messageOf } from '../responses/empty-answer';
@@ -8,8 +8,6 @@ import { LINEARIZABLE } from '../unary/unary-calls';
 
 /** The call's name in the audit log. */
 const OPERATION = 'purgeHistory';
-const SUPERUSER_REQUIRED =
-  'only a superuser can purge the history: authenticate as a superuser (see --superuser-digest, --superuser-x509 and the admin role)';
 const INTERRUPTED = 'the purge is committed, but this replica is shutting down; it completes the purge after its restart';
 const NO_OPERATION = new Uint8Array(0);
 
@@ -26,7 +24,7 @@ export function purgeHistory(context: Context, call: MembershipCall, done: (resu
   unary.resolveCaller(call, fail, (caller) => {
     // The access policy must not be stale.
     unary.whenFresh(LINEARIZABLE, fail, () => {
-      if (!authorize(context, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      if (!authorize(context, caller)) fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
       else {
         unary.pending.submitAlone(
           EntryKind.purge,

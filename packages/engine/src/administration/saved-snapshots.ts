@@ -1,7 +1,14 @@
 import { openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader, toStoredLineage } from '@grove/wire';
+import {
+  CauseMessage,
+  ErrorCode,
+  encodeSavedSnapshotChunk,
+  encodeSavedSnapshotEnd,
+  encodeSavedSnapshotHeader,
+  toStoredLineage,
+} from '@grove/wire';
 import type { MembershipCall, PartSink } from '../api';
 import type { Context } from '../context';
 import { clusterMembers } from '../membership/configuration-rules';
@@ -26,10 +33,6 @@ const UNCONFIRMED_MS_MAX = 10_000;
 const UNCONFIRMED =
   "no majority of voters has confirmed this replica's state; start any member that is down, and check the replicas' logs for a state digest mismatch";
 
-const SUPERUSER_REQUIRED =
-  'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate as a superuser ' +
-  '(see --superuser-digest and --superuser-x509)';
-
 /**
  * Implements the SaveSnapshot RPC. It streams one of this replica's snapshots from disk at the caller's pace, so a slow caller uses little
  * memory and concurrent callers can share a snapshot.
@@ -47,7 +50,7 @@ export class SavedSnapshots {
     this.context.unary.resolveCaller(call, fail, (caller) => {
       if (stream.isEnded) return;
       if (!this.context.unary.permitsSuperuser('saveSnapshot', caller)) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+        fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
       } else if (this.streams.size >= CONCURRENT_STREAMS_MAX) {
         fail(
           ErrorCode.THROTTLEDOP,
@@ -103,7 +106,7 @@ class SnapshotStream {
     context.unary.whenFresh(LINEARIZABLE, fail, () => {
       if (this.isEnded) return;
       if (!isPermitted()) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+        fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
         return;
       }
       this.clearTimer();

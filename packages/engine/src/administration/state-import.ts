@@ -1,5 +1,5 @@
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
+import { CauseMessage, EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
@@ -22,8 +22,6 @@ interface PreparedBatch extends Omit<ImportBatch, 'changes'> {
 
 /** The call's name in the audit log. */
 const OPERATION = 'importState';
-const SUPERUSER_REQUIRED =
-  "only a superuser can import ZooKeeper's state: authenticate as a superuser (see --superuser-digest and --superuser-x509)";
 const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
 const PHASE_MESSAGES = {
   importing: 'ZooKeeper is authoritative; writes are rejected until an import from ZooKeeper finishes',
@@ -63,7 +61,7 @@ export class StateImport {
     const fail = failureOf(done);
     unary.resolveCaller(call, fail, (caller) => {
       if (unary.permitsSuperuser(OPERATION, caller)) this.forward(caller, this.prepare(batch), done);
-      else fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      else fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
     });
   }
 
@@ -84,7 +82,7 @@ export class StateImport {
       // A run may have many thousands of batches. Its first and last are audited, and so is every denied call.
       const isAudited = batch.sequence === 1 || batch.finish || batch.exportStep !== undefined;
       const isPermitted = unary.permitsSuperuser(OPERATION, caller, isAudited);
-      const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
       if (refusal !== null) done(refusal);
       else unary.pending.submitAlone(EntryKind.import, batch.payload, (zxid, outcome) => done(resultOf(zxid, outcome)), fail);
     });

@@ -1,6 +1,6 @@
 import { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
 import type { Principal, ReadCaller } from '@grove/tree';
-import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
+import { CauseMessage, ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
@@ -9,13 +9,11 @@ import { SUPER_IDENTITY, authFailure } from './caller';
 import type { CallerResult } from './caller';
 import { SuperuserGuesses } from './superuser-guesses';
 
-export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
 const EXPIRED = 'the token has expired; authenticate with a new token';
 const REVOKED = {
   login: 'the user was removed, its password was changed, or its sessions were closed',
   certificate: 'the client certificate was revoked; use a certificate with a new key',
 };
-const WRONG_PASSWORD = 'invalid user name or password';
 /** The error that is returned instead of AUTHFAILED if this replica's state may be stale. Clients would not retry after AUTHFAILED. */
 const BEHIND: CallerResult = {
   ok: false,
@@ -136,7 +134,7 @@ export class Authenticator {
    */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
     const principal = this.context.tree.callers.principalOf({ sessionId, identities });
-    return this.expiryReasonOf(principal) ?? (!principal.isAdmitted && this.overdue.has(sessionId) ? ANONYMOUS : null);
+    return this.expiryReasonOf(principal) ?? (!principal.isAdmitted && this.overdue.has(sessionId) ? CauseMessage.ANONYMOUS_DENIED : null);
   }
 
   /** Records that a session has used up its time to authenticate. Otherwise, its client could keep it alive by reconnecting. */
@@ -153,7 +151,7 @@ export class Authenticator {
     const { callers } = this.context.tree;
     if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
     const principal = callers.principalOf(caller);
-    const refusal = this.expiryReasonOf(principal) ?? (principal.isAdmitted ? null : ANONYMOUS);
+    const refusal = this.expiryReasonOf(principal) ?? (principal.isAdmitted ? null : CauseMessage.ANONYMOUS_DENIED);
     if (refusal !== null) this.record('login', caller, ErrorCode.AUTHFAILED);
     return refusal;
   }
@@ -235,12 +233,12 @@ export class Authenticator {
     const onVerdict = (verdict: Verdict): void => {
       if (verdict.type === 'valid' && user !== undefined) done({ ok: true, identities: [passwordLogin(name, user.id)] });
       else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
-      else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
+      else if (!mayBeBehind) done(authFailure(CauseMessage.WRONG_PASSWORD), name);
       else {
         // Catch up with the leader first, because this replica may not yet have applied the write that created the user or changed the
         // password.
         this.context.unary.catchUp(() => {
-          if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
+          if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(CauseMessage.WRONG_PASSWORD), name);
           else this.ofPassword(secret, address, false, done, isWaiting);
         });
       }
@@ -271,7 +269,10 @@ export class Authenticator {
       return this.users?.get(userName)?.sasl;
     });
     const user = name === null ? undefined : this.users?.get(name);
-    done(user === undefined ? authFailure(WRONG_PASSWORD) : userLogin([`sasl:${user.name}`, `user:${user.name}`], user.id), claimed);
+    done(
+      user === undefined ? authFailure(CauseMessage.WRONG_PASSWORD) : userLogin([`sasl:${user.name}`, `user:${user.name}`], user.id),
+      claimed,
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 import { KEY_MARKER_PREFIX } from '@grove/tree';
-import { ErrorCode, decodeUtf8 } from '@grove/wire';
+import { CauseMessage, ErrorCode, decodeUtf8 } from '@grove/wire';
 import { sha1 } from '@noble/hashes/legacy';
 import type { Caller, Credential } from '../api';
 import { fixedLimits } from '../defaults';
@@ -72,7 +72,7 @@ export class CallerIdentities {
    * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the user name and password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
-    if (credential.scheme !== 'digest') return authFailure(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
+    if (credential.scheme !== 'digest') return authFailure(CauseMessage.UNSUPPORTED_SCHEME);
     if (credential.credential.length > CREDENTIAL_BYTES_MAX)
       return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
     const user = userOf(credential.credential, takesAnyDigest);

@@ -459,7 +459,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const { operationField: field, consistency, minZxid, sequence } = request;
     if (field === OperationField.addAuth && sequence === 0) this.takeCredential(frame, request);
     else if (isWrite(field) || field === OperationField.sync || consistency === 2 || minZxid > this.context.tree.appliedZxid) {
-      this.reads.fail(request.id, ErrorCode.NOTREADONLY, 'this replica has no leader');
+      this.reads.fail(
+        request.id,
+        ErrorCode.NOTREADONLY,
+        'this replica has no leader, and serves only reads; `grove check` shows what is missing',
+      );
     } else {
       this.reads.take(frame, request);
     }

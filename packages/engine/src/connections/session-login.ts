@@ -1,8 +1,7 @@
 import type { PolicyView } from '@grove/tree';
-import { ErrorCode } from '@grove/wire';
+import { CauseMessage, ErrorCode } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import type { Credential, StreamOptions } from '../api';
-import { ANONYMOUS } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import type { SessionConnection } from './session-connection';
@@ -91,7 +90,7 @@ export class SessionLogin {
     this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? context.tree.callers.policy : undefined;
     this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? context.nowMs());
     const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && context.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
-    const refusal = context.authenticator.expiryReasonOf(principal) ?? (isOverdue ? ANONYMOUS : null);
+    const refusal = context.authenticator.expiryReasonOf(principal) ?? (isOverdue ? CauseMessage.ANONYMOUS_DENIED : null);
     if (refusal === null) return;
     if (isOverdue) context.authenticator.markOverdue(connection.reader.sessionId);
     context.authenticator.record('login', connection.reader, ErrorCode.AUTHFAILED);

@@ -105,8 +105,9 @@ export function applyChange(config: ClusterConfig, change: MembershipChange): Cl
   const after = [...members.values()].sort((a, b) => a.id - b.id);
   const addresses = after.flatMap(({ peerAddress, clientAddress }) => [peerAddress, clientAddress]);
   const duplicate = addresses.find((address, at) => addresses.indexOf(address) !== at);
-  if (duplicate !== undefined) return `the address ${duplicate} is used more than once`;
-  if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters';
+  if (duplicate !== undefined)
+    return `the address ${duplicate} is used more than once; give each replica its own peer port and client port`;
+  if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters; add another voter first';
   return config.members.length === after.length && after.every((member, at) => isSame(member, config.members[at]))
     ? config
     : { members: after };
@@ -168,7 +169,8 @@ function validationError(config: ClusterConfig, joining: readonly MemberAddress[
     if (!Number.isInteger(id) || id < 1 || id > REPLICA_MAX) return `a replica ID must be between 1 and ${REPLICA_MAX}, got ${id}`;
     if (named.indexOf(id) !== at) return `replica ${id} is listed more than once`;
   }
-  for (const id of leaving) if (!config.members.some((member) => member.id === id)) return `replica ${id} is not a member`;
+  for (const id of leaving)
+    if (!config.members.some((member) => member.id === id)) return `replica ${id} is not a member; \`grove member list\` shows the IDs`;
   for (const { replica, peerAddress, clientAddress } of joining) {
     const bad = [peerAddress, clientAddress].find((address) => !isAddress(address));
     if (bad !== undefined) return `replica ${replica}: '${bad.slice(0, 300)}' is not a valid host:port`;

@@ -1,6 +1,6 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
+import { CauseMessage, ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
 import type { ControlMessage, Membership, MembershipChange } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import { probeReply } from '../consensus/bootstrap';
@@ -24,7 +24,6 @@ const ANNOUNCE_INTERVAL_MS = 500;
 
 const NO_MEMBER = 'this replica is no longer a member of the cluster; use another replica';
 const NO_LEADER = 'this replica has no leader, so nothing was changed; retry on another replica';
-const SUPERUSER_REQUIRED = 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)';
 
 /** The membership API. Authorizes requests and notifies replicas of membership changes. */
 export class MembershipService {
@@ -65,13 +64,13 @@ export class MembershipService {
     const fail = failureOf(done);
     this.context.unary.resolveCaller(call, fail, (caller) => {
       if (call.isOwn !== true && !this.context.unary.permitsSuperuser('changeMembers', caller)) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+        fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
         return;
       }
       // Catch up with the leader first, so that any change observed later is known to have happened after this request arrived.
       this.whenFresh(LINEARIZABLE, fail, () => {
         if (call.isOwn !== true && !this.context.unary.permitsSuperuser('changeMembers', caller, true)) {
-          fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+          fail(ErrorCode.NOAUTH, CauseMessage.SUPERUSER_REQUIRED);
           return;
         }
         this.context.changeRequests.submit(

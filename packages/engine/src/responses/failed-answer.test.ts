@@ -44,3 +44,13 @@ test('pipelined refusals keep their own messages', () => {
     '',
   ]);
 });
+
+test.each<[Operation, string]>([
+  [create('/a//b'), 'INVALID_PATH'],
+  [{ ...read, path: 'a' }, 'INVALID_PATH'],
+  [{ type: 'delete', path: '/zookeeper/quota', version: null }, 'RESERVED_ZNODE'],
+  [{ type: 'setAcl', path: '/a', acl: [], aversion: null }, 'EMPTY_ACL'],
+  [{ type: 'delete', path: '/x', version: null }, ''],
+])('the response to %j names the cause %j', (operation, cause) => {
+  expect(session().do(operation).cause).toBe(cause);
+});

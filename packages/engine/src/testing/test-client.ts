@@ -16,6 +16,7 @@ export interface TestAnswer {
   readonly zxid: number;
   readonly code: number;
   readonly message: string;
+  readonly cause: string;
   readonly retryAfterMs: number;
   readonly result: OperationResult | null;
 }
@@ -121,6 +122,7 @@ export class TestClient {
           zxid: answer.zxid,
           code: answer.code,
           message: answer.message,
+          cause: answer.cause,
           retryAfterMs: answer.retryAfterMs,
           result: resultOf(bytes, answer),
         });

@@ -1,6 +1,6 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, Tree } from '@grove/tree';
-import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
+import { CauseMessage, ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { WatchCall, WatchSink } from '../api';
 import { SUPER_IDENTITY, type CallerResult } from '../authentication/caller';
@@ -41,6 +41,7 @@ const BOOKMARK_INTERVAL_MS = { byDefault: 5_000, min: 500, max: 60_000 };
 const BOOKMARKS_PER_TURN = 500;
 
 const NOT_AVAILABLE = 'the requested events are no longer available';
+const START_AGAIN = 'read the current state, then start a new watch';
 
 /** Estimated memory overhead of a stream, including the front end's objects. */
 const STREAM_BYTES = 2 * 1024;
@@ -236,7 +237,7 @@ export class WatchStreams {
       stream.zxid = cursor.zxid;
       stream.ordinal = cursor.ordinal;
       if (!this.seek(stream)) {
-        this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: the history begins at zxid ${tree.history.firstZxid}`);
+        this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: the history begins at zxid ${tree.history.firstZxid}; ${START_AGAIN}`);
         return;
       }
     }
@@ -292,7 +293,7 @@ export class WatchStreams {
       onUnavailable: (reason) => {
         const { history } = this.context.tree;
         if (!isInMemory(history, stream)) {
-          this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}`);
+          this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}; ${START_AGAIN}`);
           return;
         }
         stream.valuesGoneBefore = history.nextPosition;
@@ -305,7 +306,7 @@ export class WatchStreams {
   private failBehind(stream: Stream): void {
     const { firstZxid } = this.context.tree.history;
     const message = `the watch fell too far behind: the change history begins at zxid ${firstZxid}, but this stream was at zxid ${stream.zxid}`;
-    this.fail(stream, ErrorCode.COMPACTED, message);
+    this.fail(stream, ErrorCode.COMPACTED, `${message}; ${START_AGAIN}`);
   }
 
   /** Advances all streams at the end of a tick. The streams share the decoded history records and the encoded events. */
@@ -547,7 +548,7 @@ function cursorZxidOf({ startCursor, initialState }: WatchCall): number | undefi
 /** Returns the reason why a call is invalid, or null. */
 function faultOf(call: WatchCall, tree: Tree): string | null {
   const { initialState = false, maxDepth = 0 } = call;
-  if (!tree.isValidPath(call.path)) return `${call.path} is not a valid path`;
+  if (!tree.isValidPath(call.path)) return CauseMessage.INVALID_PATH;
   if (call.startCursor.length > 0 && cursorZxidOf(call) === undefined) return 'the start cursor of the watch is not valid';
   if (initialState && (call.types.length > 0 || call.withPreviousData === true))
     return 'initial_state cannot be combined with types or with_previous_data';

@@ -1,5 +1,5 @@
 import { SnapshotScanner } from '@grove/tree';
-import { ErrorCode, type HistoryPoint, type HistoryRange, type Moment } from '@grove/wire';
+import { type ErrorCause, ErrorCode, type HistoryPoint, type HistoryRange, type Moment } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { QueryContext } from '../history-queries';
 import type { ChangeSource } from '../history-source';
@@ -13,6 +13,12 @@ const ABANDONED =
   'this cluster was recovered, and the moments before the recovery belong to an abandoned timeline, which only a backup contains';
 const BEFORE_IMPORT = 'ZooKeeper was authoritative then, and Grove has no record of its data before the import finished';
 const AFTER_RETURN = 'ZooKeeper is authoritative, and Grove has no record of its data since the return or the start of the import';
+const IN_BETWEEN = 'ZooKeeper was authoritative in between';
+const CAUSE_NAMES: Readonly<Record<string, ErrorCause>> = {
+  [BEFORE_IMPORT]: 'ZOOKEEPER_AUTHORITATIVE',
+  [AFTER_RETURN]: 'ZOOKEEPER_AUTHORITATIVE',
+  [IN_BETWEEN]: 'ZOOKEEPER_IN_PERIOD',
+};
 
 type MomentContext = Pick<QueryContext, 'nowZxid' | 'isRecovered' | 'importPhase'>;
 
@@ -64,12 +70,13 @@ export class Moments {
     const { nowZxid } = this.context;
     if ('zxid' in moment) {
       if (moment.zxid < 0) throw badArguments('a zxid must not be negative');
-      if (moment.zxid > nowZxid) throw badArguments(`zxid ${moment.zxid} is in the future; the current zxid is ${nowZxid}`);
+      if (moment.zxid > nowZxid)
+        throw badArguments(`zxid ${moment.zxid} is in the future; the current zxid is ${nowZxid}`, 'MOMENT_IN_FUTURE');
       return moment.zxid;
     }
     const nowMs = Math.max(Date.now(), changes.ranges.at(-1)?.last.timeMs ?? 0);
     if (moment.timeMs > nowMs + CLOCK_SKEW_MS) {
-      throw badArguments(`${timeText(moment.timeMs)} is in the future; the current time is ${timeText(nowMs)}`);
+      throw badArguments(`${timeText(moment.timeMs)} is in the future; the current time is ${timeText(nowMs)}`, 'MOMENT_IN_FUTURE');
     }
     const zxid = await changes.zxidAt(moment.timeMs);
     if (zxid === null) return null;
@@ -88,7 +95,7 @@ export class Moments {
   async requireContinuous(from: number, to: number): Promise<void> {
     const { first } = this.rangeOf(to);
     if (from >= first.zxid) return;
-    const cause = (await this.causeOfGap({ zxid: this.rangeOf(from).last.zxid + 1 })) && 'ZooKeeper was authoritative in between';
+    const cause = (await this.causeOfGap({ zxid: this.rangeOf(from).last.zxid + 1 })) && IN_BETWEEN;
     throw this.notRetained(`the whole period from zxid ${from} to zxid ${to}`, cause);
   }
 
@@ -117,7 +124,11 @@ export class Moments {
     const listed = ranges.slice(-LISTED_RANGES_MAX).map(({ first, last }) => `from ${pointText(first)} to ${pointText(last)}`);
     const more = ranges.length > LISTED_RANGES_MAX ? `, and ${ranges.length - LISTED_RANGES_MAX} earlier periods` : '';
     const retained = ranges.length === 0 ? 'it has no history yet' : `it retains the history ${listed.join(' and ')}${more}`;
-    return new HistoryError(ErrorCode.COMPACTED, `this replica does not retain ${label}${cause && `: ${cause}`}; ${retained}`);
+    return new HistoryError(
+      ErrorCode.COMPACTED,
+      `this replica does not retain ${label}${cause && `: ${cause}`}; ${retained}`,
+      CAUSE_NAMES[cause],
+    );
   }
 }
 

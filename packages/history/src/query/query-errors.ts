@@ -1,8 +1,8 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, type ErrorCause } from '@grove/wire';
 import { HistoryError } from '../history-error';
 
-export function badArguments(message: string): HistoryError {
-  return new HistoryError(ErrorCode.BADARGUMENTS, message);
+export function badArguments(message: string, cause?: ErrorCause): HistoryError {
+  return new HistoryError(ErrorCode.BADARGUMENTS, message, cause);
 }
 
 export function hiddenByPolicy(): HistoryError {

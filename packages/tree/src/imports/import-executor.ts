@@ -1,4 +1,4 @@
-import { ErrorCode, POLICY_PATH, decodeImportBatch } from '@grove/wire';
+import { CauseMessage, ErrorCode, POLICY_PATH, decodeImportBatch } from '@grove/wire';
 import type { ExportStep, ImportBatch, ImportChange, ImportedSession } from '@grove/wire';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
@@ -48,7 +48,7 @@ export class ImportExecutor {
     if (runId < 1 || sequence < 1) return 'run_id and sequence must be positive';
     const closed = step === undefined ? whyClosed(this.state, this.policyZnode) : null;
     if (closed !== null) return closed;
-    if (sequence !== 1 && runId !== imports.runId) return 'another run has taken over the import, or an earlier batch of this run failed';
+    if (sequence !== 1 && runId !== imports.runId) return CauseMessage.IMPORT_TAKEN_OVER;
     if (sequence !== 1 && sequence !== imports.sequence + 1)
       return `expected batch ${imports.sequence + 1}, but received batch ${sequence}`;
     return sourceZxid < appliedZxid ? null : `the cluster's zxid ${appliedZxid} is not above ZooKeeper's zxid ${sourceZxid}`;
@@ -60,7 +60,7 @@ export class ImportExecutor {
     if (changes.length > 0 || finish) return 'export_step cannot be combined with changes or finish';
     if (step !== 'claim') {
       if (sequence === 1) return 'the first step of a run must be a claim';
-      if (imports.phase === 'importing') return 'another run has taken over, and has handed the state over to ZooKeeper';
+      if (imports.phase === 'importing') return CauseMessage.IMPORT_HANDED_OVER;
       if (step === 'handOver' && imports.phase !== 'exporting') return 'the cluster must be frozen before a handover';
       imports.phase = NEXT_PHASES[step];
     }
@@ -139,8 +139,8 @@ export class ImportExecutor {
 
 /** Returns the reason why this cluster accepts no further batch of any run, or null. */
 export function whyClosed({ imports, store }: TreeState, policyZnode: PolicyZnode): string | null {
-  if (imports.phase === 'finished') return 'this cluster has already finished an import; to import again, start a new cluster';
-  if (imports.phase === 'exporting') return 'this cluster has already finished an import, and is returning its state to ZooKeeper';
+  if (imports.phase === 'finished') return CauseMessage.IMPORT_FINISHED;
+  if (imports.phase === 'exporting') return CauseMessage.IMPORT_RETURNING;
   const own = imports.phase === 'none' ? store.znodeCount - RESERVED_PATHS.length - (policyZnode.row === 0 ? 0 : 1) : 0;
   return own > 0 ? `this cluster is not empty (znodes of its own: ${own}); import into a new cluster` : null;
 }

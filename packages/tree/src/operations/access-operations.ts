@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { utf8Bytes } from '../memory/utf8';
 import { varintBytes } from '../memory/varint';
@@ -44,11 +44,11 @@ export class AccessOperations {
     const { store, commands } = this;
     const { columns } = store;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
-      commands.reason = 'invalid path';
+      commands.reason = CauseMessage.INVALID_PATH;
       return ErrorCode.BADARGUMENTS;
     }
     if (operation.aclField === 0) {
-      commands.reason = 'the access control list is empty';
+      commands.reason = CauseMessage.EMPTY_ACL;
       return ErrorCode.INVALIDACL;
     }
     if (this.request.read(buffer, operation) !== ErrorCode.OK) {

@@ -1,4 +1,4 @@
-import { decodeUtf8, ErrorCode } from '@grove/wire';
+import { CauseMessage, decodeUtf8, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ADMIN } from '../policy/policy';
 import { isPolicyPath } from '../policy/policy-znode';
@@ -51,7 +51,7 @@ export class AclRequest {
       if (field === operation.aclField) {
         ranges.push(decoder.takeBytes());
         if (ranges.length > ACL_ENTRIES_MAX) {
-          return this.invalid('the access control list is too long');
+          return this.invalid(CauseMessage.ACL_TOO_LONG);
         }
       } else {
         decoder.skip();
@@ -63,7 +63,7 @@ export class AclRequest {
       }
     }
     if (this.seen.size > ACL_ENTRIES_MAX || this.length > ACL_BYTES_MAX) {
-      return this.invalid('the access control list is too long');
+      return this.invalid(CauseMessage.ACL_TOO_LONG);
     }
     this.open = this.seen.size === 1 && this.seen.has(`${ALL_PERMISSIONS} ${ANYONE}`);
     return ErrorCode.OK;
@@ -130,7 +130,7 @@ export class AclRequest {
     }
     const text = `${scheme}:${id}`;
     if (parseAnyIdentity(text, this.state.featureLevel) === null) {
-      return this.refuse('the identity has an unknown scheme, or an ID that is invalid for its scheme');
+      return this.refuse(CauseMessage.INVALID_IDENTITY);
     }
     return this.add(permissions, text);
   }
@@ -146,7 +146,7 @@ export class AclRequest {
         }
       }
     }
-    return found || this.refuse('an ACL with the auth scheme requires an authenticated caller');
+    return found || this.refuse(CauseMessage.ACL_NEEDS_LOGIN);
   }
 
   private add(permissions: number, identity: string): boolean {
@@ -163,7 +163,7 @@ export class AclRequest {
     }
     const end = writeAclEntry(this.bytes, this.length, permissions, identity);
     if (end - this.length - ACL_ENTRY_HEAD_BYTES > IDENTITY_BYTES_MAX) {
-      return this.refuse('an identity is too long');
+      return this.refuse(CauseMessage.IDENTITY_TOO_LONG);
     }
     this.length = end;
     return true;

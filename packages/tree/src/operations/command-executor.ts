@@ -1,10 +1,9 @@
-import { ErrorCode, MZXID_ABSENT, OperationField, policyMistakes } from '@grove/wire';
+import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, policyMistakes } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import { Policy } from '../policy/policy';
-import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import { FILTER_STEPS_MAX } from '../policy/rule-check';
 import { ChangeNumber, type ChangeHistory } from '../state/change-history';
 import type { QuotaTable } from '../state/quota-table';
@@ -115,9 +114,7 @@ export class CommandExecutor {
 
   /** Turns NOAUTH into BADARGUMENTS if it was caused by the ACL evaluation limit. */
   private checkAclLimit(code: number): number {
-    return code === ErrorCode.NOAUTH && this.access.isExhausted
-      ? this.badArguments('too many different access control lists for one operation')
-      : code;
+    return code === ErrorCode.NOAUTH && this.access.isExhausted ? this.badArguments(CauseMessage.TOO_MANY_ACLS) : code;
   }
 
   private executeOne(buffer: Uint8Array, operation: Operation, session: Session | null): number {
@@ -196,7 +193,7 @@ export class CommandExecutor {
   private setData(buffer: Uint8Array, operation: Operation, checksAcl = false): number {
     const { pathStart, pathEnd, dataStart, dataEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     const validateData = this.validateData(operation);
     if (validateData !== ErrorCode.OK) {
@@ -241,7 +238,7 @@ export class CommandExecutor {
   private put(buffer: Uint8Array, operation: Operation, session: Session | null): number {
     const { pathStart, pathEnd, expectedMzxid } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     if (expectedMzxid !== null && expectedMzxid < MZXID_ABSENT) {
       return this.badArguments('the expected mzxid must be at least 0, or -1 for a znode that does not exist');
@@ -284,7 +281,7 @@ export class CommandExecutor {
 
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
   parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
-    if (this.undo !== null) return POLICY_IN_MULTI;
+    if (this.undo !== null) return CauseMessage.POLICY_IN_MULTI;
     const policy = Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.featureLevel);
     if (typeof policy === 'string') return policy;
     const before = this.access.policyZnode.policy;
@@ -323,7 +320,7 @@ export class CommandExecutor {
   private check(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     if (!this.access.rules.allows(buffer, pathStart, pathEnd, Permission.read)) {
       return ErrorCode.NOAUTH;
@@ -365,7 +362,7 @@ export class CommandExecutor {
   private checkNotExists(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     if (!this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE)) {
       return ErrorCode.NOAUTH;
@@ -393,7 +390,7 @@ export class CommandExecutor {
       return this.badArguments('getChildren inside a multi returns only names; do not set with_data or with_stat');
     }
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     if (!this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(operation.field))) {
       return ErrorCode.NOAUTH;
@@ -444,8 +441,9 @@ export class CommandExecutor {
     this.ordinal += 1;
   }
 
-  badArguments(reason: string): number {
-    this.reason = reason;
+  /** `remedy` is omitted at the feature levels that store messages, because an old log must be replayed with the same bytes. */
+  badArguments(reason: string, remedy?: string): number {
+    this.reason = remedy === undefined || this.state.featureLevel < Feature.unstoredMessages ? reason : `${reason}; ${remedy}`;
     return ErrorCode.BADARGUMENTS;
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
 import { Field } from '../memory/znode-columns';
@@ -47,7 +47,7 @@ export class PagedSubtree {
     const { pathStart, pathEnd, pageTokenStart, pageTokenEnd, pageSize, maxDepth } = operation;
     this.reason = '';
     this.rows = 0;
-    if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return this.badArguments('invalid path');
+    if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return this.badArguments(CauseMessage.INVALID_PATH);
     if (pageSize < 0) return this.badArguments('the page size must not be negative');
     if (maxDepth < 0) return this.badArguments('the maximum depth must not be negative');
     const rootHash = commands.scan.hash | 0;
@@ -66,7 +66,7 @@ export class PagedSubtree {
       if (token !== undefined && !walk.resume(token)) return this.badArguments(INVALID_TOKEN);
       const isComplete = !access.isExhausted && (walk.isSearching || this.putNodes(walk, operation));
       this.rows = walk.steps;
-      if (!isComplete) return this.badArguments('too many different access control lists for one operation');
+      if (!isComplete) return this.badArguments(CauseMessage.TOO_MANY_ACLS);
       if (walk.row !== 0) {
         const next = new RecordWriter(256);
         writeSubtreeToken(next, { firstZxid, previousZxid: appliedZxid, rootHash, ...walk.position() });

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField, isWithin } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField, isWithin } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
@@ -54,7 +54,7 @@ export class QuotaOperations {
   set(buffer: Uint8Array, operation: Operation): number {
     const { commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
-      return commands.badArguments('invalid path');
+      return commands.badArguments(CauseMessage.INVALID_PATH);
     }
     const limits = this.readLimits(buffer, operation);
     if (limits === null) {
@@ -62,7 +62,7 @@ export class QuotaOperations {
     }
     const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
     if (!mayHaveQuota(path)) {
-      return commands.badArguments('a quota cannot be set on /zookeeper or its descendants');
+      return commands.badArguments(CauseMessage.RESERVED_QUOTA_PATH);
     }
     if (utf8Bytes(limitsZnodePath(path)).length > QUOTA_ZNODE_PATH_BYTES_MAX) {
       return commands.badArguments('the path is too long for a quota');
@@ -94,7 +94,7 @@ export class QuotaOperations {
    */
   remove(buffer: Uint8Array, operation: Operation): number {
     if (!this.commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
-      return this.commands.badArguments('invalid path');
+      return this.commands.badArguments(CauseMessage.INVALID_PATH);
     }
     const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
     if (!this.access.rules.allowsRow(QUOTA_ROW, Permission.delete)) {
@@ -110,7 +110,7 @@ export class QuotaOperations {
     const limits = this.rowOf(limitsZnodePath(path));
     const stats = this.rowOf(statsZnodePath(path));
     if (columns.get(limits, Field.childCount) > 0) {
-      return this.commands.badArguments('cannot remove the quota: its zookeeper_limits znode has children');
+      return this.commands.badArguments(CauseMessage.QUOTA_HAS_CHILDREN);
     }
     let above = columns.get(limits, Field.parent);
     this.commands.remove(limits);

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
 import { readUtf8 } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
@@ -108,7 +108,7 @@ export class Reader {
     const { store } = this.state;
     const { field, pathStart, pathEnd } = operation;
     if (!this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return this.badArguments('invalid path');
+      return this.badArguments(CauseMessage.INVALID_PATH);
     }
     const row = store.index.find(buffer, pathStart, pathEnd, this.commands.scan.hash);
     if (row === 0) {

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/wire';
+import { CauseMessage, ErrorCode } from '@grove/wire';
 import type { ZnodeStore } from '../state/znode-store';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
@@ -12,7 +12,7 @@ export function advanceSequence(
   buffer: Uint8Array,
   { pathStart, pathEnd, nextSequence }: Operation,
 ): number {
-  if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return commands.badArguments('invalid path');
+  if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return commands.badArguments(CauseMessage.INVALID_PATH);
   if (nextSequence < 0) return commands.badArguments('the next sequence number must not be negative');
   if (!access.rules.allows(buffer, pathStart, pathEnd, Permission.admin)) return ErrorCode.NOAUTH;
   const row = store.index.find(buffer, pathStart, pathEnd, commands.scan.hash);

@@ -1,4 +1,4 @@
-import { ErrorCode, POLICY_PATH } from '@grove/wire';
+import { CauseMessage, ErrorCode, POLICY_PATH } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
@@ -57,11 +57,11 @@ export class ZnodeCreation {
     }
     const ephemeral = operation.kind === RowKind.ephemeral;
     if (ephemeral && session === null) {
-      return commands.badArguments('an ephemeral znode needs a session');
+      return commands.badArguments(CauseMessage.SESSION_REQUIRED);
     }
     let { pathStart, pathEnd } = operation;
     if (!commands.isValidPath(buffer, pathStart, pathEnd, operation.sequential)) {
-      return commands.badArguments('invalid path');
+      return commands.badArguments(CauseMessage.INVALID_PATH);
     }
     const dataFault = commands.validateData(operation);
     if (dataFault !== ErrorCode.OK) {
@@ -95,7 +95,7 @@ export class ZnodeCreation {
         return commands.badArguments('the access policy znode cannot be created implicitly as a parent');
       }
       if (this.missing > CREATED_PARENTS_MAX) {
-        return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`);
+        return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`, 'create the upper parents first');
       }
     }
     if (!this.access.allows(parent, Permission.create)) {
@@ -217,11 +217,11 @@ export class ZnodeCreation {
     if (parent === 0) {
       parent = this.lowestAncestor(path, 0, parentEnd);
       if (this.missing > CREATED_PARENTS_MAX) {
-        return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`);
+        return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`, 'create the upper parents first');
       }
     }
     if (store.columns.get(parent, Field.kind) === RowKind.ephemeral) {
-      return commands.badArguments('cannot create the znode: one of its ancestors is ephemeral');
+      return commands.badArguments(CauseMessage.EPHEMERAL_ANCESTOR);
     }
     const quotaError = this.quotaError(path, 0, path.length, 0);
     if (quotaError !== '') {

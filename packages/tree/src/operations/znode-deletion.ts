@@ -1,8 +1,7 @@
-import { ErrorCode } from '@grove/wire';
+import { CauseMessage, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { Field, RowKind } from '../memory/znode-columns';
 import { SubtreeFlag } from '../policy/grants';
-import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import type { Session } from '../state/session-table';
 import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
@@ -34,7 +33,7 @@ export class ZnodeDeletion {
     const { columns, index } = this.store;
     const { pathStart, pathEnd } = operation;
     if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) {
-      return commands.badArguments('invalid path');
+      return commands.badArguments(CauseMessage.INVALID_PATH);
     }
     // Below the feature level, the field is unknown to some replicas, so all replicas must ignore it.
     const expectedMzxid = commands.featureLevel >= Feature.expectedMzxid ? operation.expectedMzxid : null;
@@ -60,7 +59,7 @@ export class ZnodeDeletion {
     if (row === this.access.policyZnode.row) {
       // Deleting the access policy removes all access rules. As a safeguard, the delete must be a standalone operation with an explicit
       // version.
-      if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
+      if (commands.undo !== null) return commands.badArguments(CauseMessage.POLICY_IN_MULTI);
       if (operation.version < 0) return commands.badArguments('deleting the access policy requires its expected version');
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
       this.access.policyZnode.set(0, null);
@@ -88,7 +87,7 @@ export class ZnodeDeletion {
       return ErrorCode.NOAUTH;
     }
     if (row !== 0 && row <= LAST_RESERVED_ROW) {
-      return this.commands.badArguments('a reserved znode cannot be deleted');
+      return this.commands.badArguments(CauseMessage.RESERVED_ZNODE);
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.commands.parentRow(buffer, pathStart);
     if (parent === 0) {
@@ -106,7 +105,10 @@ export class ZnodeDeletion {
     const { columns } = this.store;
     const count = columns.get(root, Field.descendants) + 1;
     if (this.deletedBySubtrees + count > SUBTREE_DELETIONS_MAX) {
-      return commands.badArguments(`${count} znodes would be deleted, but the limit per request is ${SUBTREE_DELETIONS_MAX}`);
+      return commands.badArguments(
+        `${count} znodes would be deleted, but the limit per request is ${SUBTREE_DELETIONS_MAX}`,
+        'delete the subtree in parts, as `grove rm -r` does',
+      );
     }
     if (!this.allowsAllBelow(root)) {
       return ErrorCode.NOAUTH;

@@ -8,7 +8,6 @@ import { Principals } from './principals';
 
 const PATH = utf8Bytes(POLICY_PATH);
 /** Error message for a policy change inside a multi. Such a change is not allowed, because it could not be rolled back. */
-export const POLICY_IN_MULTI = 'the access policy cannot be changed in a multi';
 
 /**
  * The current access policy, parsed from the data of the policy znode. Because the policy is stored as znode data, snapshots, backups and

@@ -1,3 +1,4 @@
+import { CauseMessage } from '@grove/wire';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
@@ -81,9 +82,9 @@ export class QuotaTable {
       return '';
     }
     if (this.paths.hasAboveOrBelow(path)) {
-      return 'quotas cannot be nested: an ancestor or descendant already has a quota';
+      return CauseMessage.NESTED_QUOTA;
     }
-    return this.byPath.size >= QUOTAS_MAX ? 'too many quotas' : '';
+    return this.byPath.size >= QUOTAS_MAX ? CauseMessage.TOO_MANY_QUOTAS : '';
   }
 
   /**

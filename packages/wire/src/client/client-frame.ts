@@ -105,7 +105,7 @@ export interface SessionResponseVisitor {
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
   onPong(id: number, zxid: number, confirmedMsAgo: number, behindMs: number): void;
   onBookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
-  onEnded(code: number, message: string): void;
+  onEnded(code: number, message: string, cause: string): void;
 }
 
 function readStarted(reader: ByteReader): SessionStarted {
@@ -208,12 +208,14 @@ function readItem(reader: ByteReader, answer: AnswerView, visitor: SessionRespon
       case 6: {
         let code = 0;
         let message = '';
+        let cause = '';
         while (reader.next()) {
           if (reader.key === 1 << 3) code = reader.int32();
           else if (reader.key === ((2 << 3) | 2)) message = reader.string();
+          else if (reader.key === ((3 << 3) | 2)) cause = reader.string();
           else reader.skip();
         }
-        if (!reader.failed) visitor.onEnded(code, message);
+        if (!reader.failed) visitor.onEnded(code, message, cause);
         break;
       }
       default:

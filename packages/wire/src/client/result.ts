@@ -342,6 +342,7 @@ export interface AnswerView {
   zxid: number;
   code: number;
   message: string;
+  cause: string;
   retryAfterMs: number;
   /** The protobuf field number of the result (an OperationField value), or 0 if there is no result. */
   resultField: number;
@@ -353,7 +354,18 @@ export interface AnswerView {
 }
 
 export function newAnswerView(): AnswerView {
-  return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0, missedEvents: null };
+  return {
+    id: 0,
+    zxid: 0,
+    code: 0,
+    message: '',
+    cause: '',
+    retryAfterMs: 0,
+    resultField: 0,
+    resultStart: 0,
+    resultEnd: 0,
+    missedEvents: null,
+  };
 }
 
 /** Reads an Answer message into `answer`, up to the end of the reader's input. Sets `reader.failed` if the input is malformed. */
@@ -362,6 +374,7 @@ export function readAnswer(reader: ByteReader, answer: AnswerView): void {
   answer.zxid = 0;
   answer.code = 0;
   answer.message = '';
+  answer.cause = '';
   answer.retryAfterMs = 0;
   answer.resultField = 0;
   answer.resultStart = 0;
@@ -383,6 +396,9 @@ export function readAnswer(reader: ByteReader, answer: AnswerView): void {
         break;
       case 5 << 3:
         answer.retryAfterMs = reader.int32();
+        break;
+      case (7 << 3) | 2:
+        answer.cause = reader.string();
         break;
       case (6 << 3) | 2: {
         const outer = reader.enter();

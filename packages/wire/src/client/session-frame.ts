@@ -5,6 +5,7 @@ import { WriterPool } from '../encoding/writer-pool';
 import { OperationField } from './operation-table';
 import { writeWatchEvent } from './watch';
 import type { EncodedEventDetails } from './watch';
+import { causeOf } from './remedies';
 
 /** The server side of the Session stream: decodes request frames and encodes response frames. */
 
@@ -280,6 +281,7 @@ export class SessionResponseBuilder {
     writer.integerField(3, code);
     writer.stringField(4, message);
     writer.integerField(5, retryAfterMs);
+    writer.stringField(7, causeOf(message) ?? '');
     writer.endMessage(inner);
     writer.endMessage(outer);
   }
@@ -331,6 +333,7 @@ export class SessionResponseBuilder {
     const inner = writer.beginMessage(6);
     writer.integerField(1, code);
     writer.stringField(2, message);
+    writer.stringField(3, causeOf(message) ?? '');
     writer.endMessage(inner);
     writer.endMessage(outer);
   }

@@ -24,8 +24,6 @@ export interface StatusDetails {
   readonly multiResponse: Uint8Array | null;
   /** For WRONGCLUSTER, the ID of the replica's cluster. */
   readonly clusterId?: string;
-  /** An ErrorCause, if the error has one. */
-  readonly cause?: string;
   /** False if the call must not be retried, whatever its reason. If absent, the reason decides. */
   readonly retryable?: false;
 }
@@ -40,7 +38,6 @@ export function encodeStatusDetails(details: {
   readonly part?: number | null;
   readonly multiResponse?: Uint8Array | null;
   readonly clusterId?: string;
-  readonly cause?: string | undefined;
   readonly retryable?: false;
 }): Uint8Array {
   const writer = new ByteWriter(256);
@@ -55,7 +52,6 @@ export function encodeStatusDetails(details: {
   if (details.zxid !== undefined && details.zxid > 0) writeMetadata(writer, 'zxid', String(details.zxid));
   if (typeof details.part === 'number') writeMetadata(writer, 'part', String(details.part));
   writeMetadata(writer, 'cluster_id', details.clusterId ?? '');
-  writeMetadata(writer, 'cause', details.cause ?? '');
   if (details.retryable === false) writeMetadata(writer, 'retryable', 'false');
   writer.endMessage(value);
   writer.endMessage(errorInfo);
@@ -105,7 +101,6 @@ function readErrorInfo(reader: ByteReader, details: MutableDetails): void {
       reader.leave(outer);
       if (key === 'path') details.path = value;
       else if (key === 'cluster_id') details.clusterId = value;
-      else if (key === 'cause') details.cause = value;
       else if (key === 'retryable' && value === 'false') details.retryable = false;
       else if (key === 'zxid' && Number.isSafeInteger(Number(value))) details.zxid = Number(value);
       else if (key === 'part' && /^[0-9]{1,9}$/.test(value)) details.part = Number(value);

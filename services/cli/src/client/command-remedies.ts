@@ -4,7 +4,7 @@ import { ErrorCode, GroveError, currentPems } from '@grove/client';
 import { subjectOfLines } from '@grove/wire';
 import { passwordsOf } from './context';
 import type { Context } from './context';
-import { CliError, formatErrorLines, hasWildcard } from '../errors/cli-error';
+import { CliError, hasWildcard } from '../errors/cli-error';
 
 /** For errors that arrive with only a code. Each pattern is matched against the command's name. */
 const COMMAND_REMEDIES: readonly (readonly [command: RegExp, code: number, remedy: string])[] = [
@@ -18,9 +18,6 @@ const COMMAND_REMEDIES: readonly (readonly [command: RegExp, code: number, remed
     'changing an ACL requires the admin permission (a); authenticate with --auth as an identity that has it, or as the superuser',
   ],
 ];
-
-/** Matches the end of a replica's refusal, which names only its own settings, and the general hint that follows it. */
-const SERVER_ADVICE = /(?:: authenticate as a superuser)? \(see --superuser-digest[^)]*\)(?: \(check your identity[^)]*\))?/g;
 
 /** Matches an error of the file system at the end of a message, that is, without a remedy. */
 const FILE_ERROR = /\b(ENOENT|EACCES|EPERM|EISDIR|ENOTDIR|EROFS|ENOSPC): [^;()]*$/;
@@ -43,15 +40,11 @@ export function withFileRemedy(message: string): string {
 
 /** Returns the error of the command `name` with a more specific remedy, or unchanged if there is none. */
 export function explainForCommand(name: string, context: Pick<Context, 'auth' | 'connection'>, error: unknown): unknown {
-  if (!(error instanceof GroveError || error instanceof CliError)) return error;
-  const general = formatErrorLines(error);
-  const refusal = general.replaceAll(SERVER_ADVICE, '');
-  if (refusal !== general) {
-    // Some commands already end with a remedy that depends on the credentials.
-    if (/GROVE_AUTH/.test(refusal)) return error;
-    return new CliError(`${refusal.replace(/\.$/, '')}; ${superuserRemedy(context)}`, error instanceof CliError ? error.exitCode : 1);
-  }
-  if (error instanceof CliError || error.detail !== '' || hasWildcard(error.path)) return error;
+  const refusal = error instanceof CliError ? error.cause : error;
+  // The replica's message names only its own settings.
+  if (refusal instanceof GroveError && refusal.causeName === 'SUPERUSER_REQUIRED')
+    return new CliError(`NOAUTH: this command requires a superuser; ${superuserRemedy(context)}`);
+  if (!(error instanceof GroveError) || error.detail !== '' || hasWildcard(error.path)) return error;
   const remedy =
     (error.code === ErrorCode.NOAUTH ? permissionRemedy(context) : undefined) ??
     COMMAND_REMEDIES.find(([command, code]) => code === error.code && command.test(name))?.[2];

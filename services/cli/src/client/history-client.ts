@@ -5,14 +5,14 @@ import { withClient } from './context';
 import type { Context } from './context';
 
 /** Returns the command that helps with a failed query. The server's message has every other remedy. */
-function hintOf({ code, detail }: GroveError): string | undefined {
+function hintOf({ code, causeName }: GroveError): string | undefined {
   if (code === ErrorCode.NONODE) return '`grove log PATH` shows when it was created and deleted';
   if (code !== ErrorCode.COMPACTED) return undefined;
-  if (detail.includes('authoritative in between'))
+  if (causeName === 'ZOOKEEPER_IN_PERIOD')
     return 'read that moment with `grove tree --at`, or copy it to another path with `grove restore PATH --at MOMENT --to NEWPATH`';
   const status = '`grove history status` shows what each replica retains';
   // A backup has no record of the time when ZooKeeper was authoritative either.
-  return detail.includes('ZooKeeper') ? status : `${status}; for older states, use a backup`;
+  return causeName === 'ZOOKEEPER_AUTHORITATIVE' ? status : `${status}; for older states, use a backup`;
 }
 
 /** Like `withClient`, for work that queries the history. */
@@ -21,7 +21,7 @@ export async function withHistory<T>(context: Context, work: (client: GroveClien
     return await withClient(context, work);
   } catch (error) {
     if (!(error instanceof GroveError)) throw error;
-    if (error.code === ErrorCode.BADARGUMENTS && error.message.includes('future'))
+    if (error.causeName === 'MOMENT_IN_FUTURE')
       throw usageError(`${error.message} (a bare number is a zxid, and a time without a zone is local time)`);
     const hint = hintOf(error);
     throw hint === undefined ? error : new CliError(`${error.message} (${hint})`);

@@ -1,6 +1,6 @@
 // The index of @grove/client would load the whole library, even for --help.
 import { GroveError } from '@grove/client/dist/session/grove-error';
-import { ErrorCode, forbiddenPathCharacter } from '@grove/wire';
+import { isFinalCause, ErrorCode, forbiddenPathCharacter } from '@grove/wire';
 
 /** An expected error with a one-line message for the user. */
 export class CliError extends Error {
@@ -22,7 +22,8 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof GroveError && codes.includes(error.code);
 }
 
-const IDENTITY_HINT = 'check your identity with `grove whoami`';
+const IDENTITY_HINT = 'compare `grove whoami` with `grove access show`, or authenticate with --auth';
+const UNKNOWN_OUTCOME_HINT = 'the change may have been applied, or may be applied later, so a read that shows no change is not final';
 const LOGIN_HINT = 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD';
 export const LOCAL_CLUSTER_HINT = ', or start a local cluster with `grove start`';
 const NO_REPLICA_HINT = `check that a replica is running at --endpoints (GROVE_ENDPOINTS)${LOCAL_CLUSTER_HINT}`;
@@ -46,58 +47,27 @@ const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
 ]);
 
-/**
- * Remedies that only the command line can name, because they are its options and commands. Each belongs to the cause that its pattern
- * finds in the message, and the first match wins. `undefined` means that the message is complete.
- */
-const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string | undefined])[] = [
-  [ErrorCode.CONNECTIONLOSS, /THROTTLEDOP/, undefined],
+/** Remedies that only the command line can name, because they are its options and commands. */
+const remedies: Readonly<Record<string, string>> = {
+  UNREACHABLE: NO_REPLICA_HINT,
+  CONNECT_TIMEOUT: '`grove check` shows what is wrong; --endpoints (GROVE_ENDPOINTS) should list all replicas',
+  ANONYMOUS_DENIED: LOGIN_HINT,
+  UNSUPPORTED_SCHEME:
+    'start the credential in --auth, GROVE_AUTH or --auth-file with its scheme: digest:USER:PASSWORD for the superuser and digest ACLs, password:USER:PASSWORD for a user of `grove access`, or bearer:TOKEN',
+  WRONG_PASSWORD: 'check --auth, --auth-file or GROVE_AUTH; the superuser of --superuser-digest needs digest:USER:PASSWORD',
+  SUPERUSER_REQUIRED: 'pass --auth digest:USER:PASSWORD or set GROVE_AUTH',
+};
+
+/** grpc-js reports the socket's and the TLS library's errors only as text. The first match wins. */
+const connectionRemedies: readonly (readonly [cause: RegExp, remedy: string])[] = [
   [
-    ErrorCode.CONNECTIONLOSS,
-    /connect to another replica/,
-    'list all replicas in --endpoints (GROVE_ENDPOINTS); `grove check` shows what is wrong',
-  ],
-  // The gRPC library reports the cause of a failed connection only as text.
-  [
-    ErrorCode.CONNECTIONLOSS,
     /unable to verify the first certificate|unable to get (?:local )?issuer certificate|self.signed certificate|certificate signature failure/,
     "the replica's certificate is not trusted; pass the CA that issued it with --tls-ca (GROVE_TLS_CA). If it is set, append the intermediate certificates to the replica's --client-tls-cert file",
   ],
-  [
-    ErrorCode.CONNECTIONLOSS,
-    /does not match certificate's altnames/,
-    "use a name from the replica's certificate in --endpoints or --tls-server-name",
-  ],
-  [ErrorCode.CONNECTIONLOSS, /no application protocol/, 'a proxy in front of the replica must forward HTTP/2, or pass TCP through'],
-  [ErrorCode.CONNECTIONLOSS, /ECONNREFUSED|connection refused|cannot be reached$/i, NO_REPLICA_HINT],
-  [
-    ErrorCode.CONNECTIONLOSS,
-    /ETIMEDOUT|E(?:HOST|NET)UNREACH|no response|not respond/,
-    'check --endpoints (GROVE_ENDPOINTS), the network and the replicas',
-  ],
-  [
-    ErrorCode.AUTHFAILED,
-    /unsupported authentication scheme/,
-    'start the credential in --auth, GROVE_AUTH or --auth-file with its scheme: digest:USER:PASSWORD for the superuser and digest ACLs, password:USER:PASSWORD for a user of `grove access`, or bearer:TOKEN',
-  ],
-  [ErrorCode.AUTHFAILED, /anonymous/, LOGIN_HINT],
-  [
-    ErrorCode.AUTHFAILED,
-    /invalid user name or password/,
-    'check --auth, --auth-file or GROVE_AUTH; the superuser of --superuser-digest needs digest:USER:PASSWORD',
-  ],
-  [ErrorCode.NOAUTH, /access policy/, `${IDENTITY_HINT} and the rules with \`grove access show\`, or authenticate with --auth`],
-  [ErrorCode.NOAUTH, /./, `${IDENTITY_HINT}, or authenticate with --auth`],
-  [ErrorCode.BADARGUMENTS, /is not a (?:member|voter)$/, '`grove member list` shows the IDs and roles'],
-  [
-    ErrorCode.BADARGUMENTS,
-    /address .* is used more than once$/,
-    'each replica needs its own peer port and client port; see `grove member list`',
-  ],
-  [ErrorCode.BADARGUMENTS, /without voters$/, 'add another voter first with `grove member add`'],
-  [ErrorCode.NOTREADONLY, /has no leader/, 'it serves only reads; `grove check` shows what is missing'],
-  [ErrorCode.OUTCOMEUNKNOWN, /was applied|was done|already acknowledged|do not retry/, undefined],
-  [ErrorCode.OUTCOMEUNKNOWN, /^/, 'the change may have been applied, or may be applied later, so a read that shows no change is not final'],
+  [/does not match certificate's altnames/, "use a name from the replica's certificate in --endpoints or --tls-server-name"],
+  [/no application protocol/, 'a proxy in front of the replica must forward HTTP/2, or pass TCP through'],
+  [/ECONNREFUSED|connection refused/i, NO_REPLICA_HINT],
+  [/ETIMEDOUT|E(?:HOST|NET)UNREACH/, 'check --endpoints (GROVE_ENDPOINTS), the network and the replicas'],
 ];
 
 const WILDCARD_HINT = 'wildcards are not expanded; list znodes with `grove ls` and pass each path';
@@ -107,13 +77,15 @@ export function hasWildcard(path: string): boolean {
   return /[*?[]/.test(path);
 }
 
-function hintOf({ code, path, detail }: GroveError): string | undefined {
-  const character = code === ErrorCode.BADARGUMENTS && /valid path|path is invalid/.test(detail) ? forbiddenPathCharacter(path) : null;
+function hintOf({ code, path, detail, causeName }: GroveError): string | undefined {
+  const character = code === ErrorCode.BADARGUMENTS ? forbiddenPathCharacter(path) : null;
   if (character !== null) return `the path contains ${character}; choose another name`;
   if (code === ErrorCode.NONODE && hasWildcard(path))
     return detail === '' ? `the znode or its parent does not exist, and ${WILDCARD_HINT}` : WILDCARD_HINT;
-  const remedy = remedies.find(([each, cause]) => each === code && cause.test(detail));
-  return remedy === undefined && detail === '' ? meanings.get(code) : remedy?.[2];
+  if (code === ErrorCode.OUTCOMEUNKNOWN) return isFinalCause(causeName) ? undefined : UNKNOWN_OUTCOME_HINT;
+  if (detail === '') return meanings.get(code);
+  const connectionRemedy = code === ErrorCode.CONNECTIONLOSS ? connectionRemedies.find(([cause]) => cause.test(detail))?.[1] : undefined;
+  return connectionRemedy ?? remedies[causeName] ?? (code === ErrorCode.NOAUTH ? IDENTITY_HINT : undefined);
 }
 
 /** Formats an error as one line, for use within another message or a table. */

@@ -72,7 +72,7 @@ export function errorTrailers({ code, verdict = verdictOf(codeByStatus[code] ?? 
 
 /**
  * Builds the gRPC status of a failed unary call or Watch. `grpc-status-details-bin` contains a google.rpc.ErrorInfo (reason: the error
- * name; domain: grove; metadata: path, zxid, part, cluster_id, cause, retryable). It also contains a RetryInfo if the call was throttled,
+ * name; domain: grove; metadata: path, zxid, part, cluster_id, retryable). It also contains a RetryInfo if the call was throttled,
  * and a failed multi's MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureDetails): CallFailure {
@@ -90,7 +90,6 @@ export function callFailure(facts: FailureDetails): CallFailure {
     path,
     zxid,
     retryAfterMs: facts.code === ErrorCode.THROTTLEDOP ? retryAfterMs : 0,
-    cause,
     clusterId: facts.clusterId ?? '',
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,

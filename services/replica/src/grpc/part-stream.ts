@@ -1,5 +1,5 @@
 import type { PartSink } from '@grove/engine';
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, type ErrorCause } from '@grove/wire';
 import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
 import type { Call } from './grpc-call';
@@ -33,7 +33,7 @@ export class PartStream implements PartSink {
     return this.backlog.bytes;
   }
 
-  end(code: number, message: string, retryAfterMs = 0): void {
+  end(code: number, message: string, retryAfterMs = 0, cause?: ErrorCause): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
     this.ended(code);
@@ -43,7 +43,7 @@ export class PartStream implements PartSink {
     }
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
     this.timer.unref();
-    this.call.fail(callFailure({ code, message, path: this.path, retryAfterMs }));
+    this.call.fail(callFailure({ code, message, path: this.path, retryAfterMs, cause }));
   }
 
   onClose(): void {

@@ -74,7 +74,7 @@ export class QueryCall {
       const { code, message } = error;
       if (code === ErrorCode.NOAUTH) admission.value.auditDenial(plan.operation, plan.path);
       if (code === ErrorCode.THROTTLEDOP) admission.value.countRejection();
-      sink.end(code, message);
+      sink.end(code, message, 0, error.causeName);
     }
   }
 

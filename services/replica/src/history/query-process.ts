@@ -79,7 +79,7 @@ export class QueryProcess {
           child.send({ type: 'next', id });
           yield event.part as PartOf<Each['type']>;
         } else if (event.failure === null) return;
-        else throw new HistoryError(event.failure.code, event.failure.message);
+        else throw new HistoryError(event.failure.code, event.failure.message, event.failure.causeName);
       }
     } finally {
       signal.removeEventListener('abort', wake);

@@ -1,5 +1,5 @@
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '@grove/history';
-import type { DiffRequest, ListChangesRequest, ReadAtRequest } from '@grove/wire';
+import type { ErrorCause, DiffRequest, ListChangesRequest, ReadAtRequest } from '@grove/wire';
 
 /** The messages between a replica and its query process, which are sent over the IPC channel. */
 
@@ -36,6 +36,7 @@ export interface QueryFailure {
   /** An ErrorCode. */
   readonly code: number;
   readonly message: string;
+  readonly causeName?: ErrorCause | undefined;
   /** Set for an unexpected exception, which the replica logs. */
   readonly stack?: string;
 }

@@ -71,7 +71,7 @@ export class QueryServer {
 }
 
 function failureOf(error: unknown): QueryFailure {
-  if (error instanceof HistoryError) return { code: error.code, message: error.message };
+  if (error instanceof HistoryError) return { code: error.code, message: error.message, causeName: error.causeName };
   const message = "the query failed with an internal error: see the replica's log, or use another replica";
   return { code: ErrorCode.RUNTIMEINCONSISTENCY, message, stack: (error instanceof Error ? error.stack : undefined) ?? String(error) };
 }

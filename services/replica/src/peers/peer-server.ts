@@ -12,7 +12,7 @@ import {
   type Headers,
 } from '@grove/http2';
 import type { CountRefusal, Logger, Metrics } from '@grove/telemetry';
-import { GrpcStatus } from '@grove/wire';
+import { ErrorTrailer, GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
 import { formatRemoteAddress } from '../connections/caller-identity';
@@ -37,6 +37,9 @@ import {
   replicaField,
   type PeerHello,
 } from './peer-protocol';
+
+/** The error has no name, so that a client with a list of endpoints retries on another one. */
+const PEER_PORT: HeaderField = { name: ErrorTrailer.cause, value: 'PEER_PORT' };
 
 /**
  * Maximum number of incoming peer connections. Each peer needs three connections, and may open new ones before this replica notices that
@@ -161,7 +164,9 @@ export class PeerServer {
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
     if (channel === undefined)
-      stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}. ${portNotice('peer').text}`);
+      stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}. ${portNotice('peer').text}`, [
+        PEER_PORT,
+      ]);
     return stream;
   }
 
@@ -317,9 +322,9 @@ class PeerStream implements CallEvents {
     this.call.end([{ name: 'grpc-status', value: String(GrpcStatus.OK) }]);
   }
 
-  refuse(code: number, details: string): void {
+  refuse(code: number, details: string, trailers: readonly HeaderField[] = []): void {
     this.over();
-    this.call.end([...responseHeaders, ...failure(code, details)]);
+    this.call.end([...responseHeaders, ...failure(code, details), ...trailers]);
   }
 
   onProgress(bytes: number): void {

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { GroveError } from '@grove/client';
 import { StateImporter } from '@grove/client/dist/state-importer';
 import type { ExportStep, ImportBatch, ImportChange } from '@grove/wire';
+import { causeOf } from '@grove/wire';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
 
@@ -17,6 +18,8 @@ const BYTES_PER_UNIT = 3;
 
 /** The cluster has refused a batch because another run has taken over or has finished. */
 export class Superseded extends OperatorError {}
+
+const SUPERSEDED: readonly unknown[] = ['IMPORT_TAKEN_OVER', 'IMPORT_HANDED_OVER', 'IMPORT_FINISHED', 'IMPORT_RETURNING'];
 
 /** Sends one run's changes to the cluster, in numbered batches. One batch is in flight while the next is filled. */
 export class ImportRun {
@@ -94,9 +97,8 @@ export class ImportRun {
 /** Keeps the cluster's message, because the CLI's hints for these error codes are about client operations. */
 function explain(error: unknown): never {
   if (!(error instanceof GroveError)) throw error;
-  throw /another run has taken over|already finished/.test(error.message)
-    ? new Superseded(error.message.replace(/^BADARGUMENTS: /, ''))
-    : new OperatorError(error.message);
+  // A replica of version 0.5.0 names no cause, but sends the same fixed messages.
+  throw SUPERSEDED.includes(error.causeName || causeOf(error.detail)) ? new Superseded(error.detail) : new OperatorError(error.message);
 }
 
 function sizeOf(change: ImportChange): number {

@@ -10,7 +10,7 @@ from .. import _errors as errors
 from .credentials import RENEWAL_TIMEOUT, Credentials
 from .link import Link
 from .runtime import now
-from .status import is_peer_port
+from .status import PeerPortError
 
 SLOW_ATTEMPT = 16.0
 """Seconds after which a call moves on although its replica answers pings."""
@@ -24,7 +24,7 @@ UNAVAILABLE = (
 TRANSIENT = (*UNAVAILABLE, errors.ThrottledError)
 RETRY_INTERVAL = 1.0
 """Seconds between the attempts of something that the cluster keeps refusing."""
-_MISCONFIGURED = (errors.WrongClusterError, errors.TlsError)
+_MISCONFIGURED = (errors.WrongClusterError, errors.TlsError, PeerPortError)
 
 
 class Retries:
@@ -62,7 +62,7 @@ class Retries:
             self._renewals += 1
             if await self._credentials.renew(revision, min(self._deadline, now() + RENEWAL_TIMEOUT)):
                 return
-        is_misconfigured = isinstance(error, _MISCONFIGURED) or is_peer_port(error)
+        is_misconfigured = isinstance(error, _MISCONFIGURED)
         if not isinstance(error, TRANSIENT) and not is_misconfigured:
             raise error
         if not isinstance(error, errors.ThrottledError):

@@ -10,7 +10,7 @@ from .._errors import GroveError, TlsError, WrongClusterError
 from .link import PING, Link, Metadata
 from .retries import UNAVAILABLE
 from .runtime import done_within, now
-from .status import is_peer_port
+from .status import PeerPortError
 
 _HEDGE_DELAY = 0.3
 """Seconds for which a probe may remain unanswered before the next one starts."""
@@ -26,7 +26,7 @@ async def _answers(link: Link, method: str, request: bytes, metadata: Metadata) 
         await link.unary(method, request, metadata, _SEARCH_TIMEOUT, "")
     except GroveError as error:
         # Any other error, such as a demand for credentials, is the response of a working replica.
-        return not isinstance(error, (*UNAVAILABLE, WrongClusterError, TlsError)) and not is_peer_port(error)
+        return not isinstance(error, (*UNAVAILABLE, WrongClusterError, TlsError, PeerPortError))
     return True
 
 

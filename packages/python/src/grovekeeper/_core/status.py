@@ -20,9 +20,8 @@ class BrokenConnectionError(errors.ConnectionLossError):
     """The connection failed without an error from the replica, as it does after a crash."""
 
 
-def is_peer_port(error: errors.GroveError) -> bool:
-    """Returns True if a call failed because it was sent to a peer port. Another endpoint can still serve it."""
-    return isinstance(error, errors.UnimplementedError) and "Grove's peer port" in error.detail
+class PeerPortError(errors.UnimplementedError):
+    """The call was sent to a peer port. Another endpoint can still serve it."""
 
 
 def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:
@@ -32,6 +31,8 @@ def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveEr
             error = _from_details(status_pb2.Status.FromString(value), message, path)  # type: ignore[has-type]
             if error is not None:
                 return error
+        elif (key, value) == ("grove-cause", "PEER_PORT"):  # type: ignore[has-type]
+            return PeerPortError(f"{endpoint}: {message}", path)
     detail = f"{endpoint}: {message}"
     match failure.code():
         case grpc.StatusCode.UNAVAILABLE if _TLS_FAILURE.search(message):

@@ -123,6 +123,7 @@ async function saveFromOne(
   const { BackupError, beginsOutdatedState, streamBackup, writeBackup } = await backupPackage();
   /** The endpoints that failed, grouped by error message, because all endpoints usually fail with the same message. */
   const failures = new Map<string, string[]>();
+  let last: GroveError | undefined;
   for (const endpoint of await followersFirst(context)) {
     signal.throwIfAborted();
     terminal.progress(`waiting for a snapshot from ${endpoint} …`);
@@ -150,9 +151,11 @@ async function saveFromOne(
       if (error instanceof BackupError) throw new CliError(`${error.message} (use --force to overwrite it)`);
       if (!(error instanceof GroveError) || PERMANENT_ERRORS.has(error.code)) throw error;
       failures.set(error.message, [...(failures.get(error.message) ?? []), endpoint]);
+      last = error;
     }
   }
-  throw new CliError(`no replica delivered a snapshot, so nothing was written. ${describeFailures(failures)}`);
+  const summary = new CliError(`no replica delivered a snapshot, so nothing was written. ${describeFailures(failures)}`);
+  throw Object.assign(summary, { cause: failures.size === 1 ? last : undefined });
 }
 
 async function* inspectFirst(chunks: AsyncIterable<Uint8Array>, inspect: (chunk: Uint8Array) => void): AsyncGenerator<Uint8Array> {

@@ -3,7 +3,6 @@ package grovekeeper;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import grovekeeper.GroveException.Code;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -13,6 +12,8 @@ import java.util.Arrays;
 /** An error as the retry rules see it. {@code part} is -1 except for a failed multi. */
 record Failure(Code code, String path, String detail, boolean isRetryable, long retryAfterMs, long zxid, int part) {
     static final Failure CLOSED = of(Code.CLOSED, "", "the client or the watch is closed; open a new one");
+    /** A replica sends this trailer exactly if a retry can help. */
+    static final Metadata.Key<String> RETRY_AFTER_MS = Metadata.Key.of("grove-retry-after-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     static Failure of(Code code, String path, String detail) {
         return new Failure(code, path, detail, isTransient(code), 0, 0, -1);
@@ -21,15 +22,11 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
     /** Decodes the status of a failed call. Its details are absent if it comes from gRPC itself or from a proxy. */
     static Failure decode(Status status, Metadata trailers, Chroot chroot) {
         ErrorInfo info = null;
-        long retryAfterMs = 0;
         try {
             for (Any detail :
                     StatusProto.fromStatusAndTrailers(status, trailers).getDetailsList()) {
                 if (detail.is(ErrorInfo.class)) {
                     info = detail.unpack(ErrorInfo.class);
-                } else if (detail.is(RetryInfo.class)) {
-                    var delay = detail.unpack(RetryInfo.class).getRetryDelay();
-                    retryAfterMs = delay.getSeconds() * 1_000 + delay.getNanos() / 1_000_000;
                 }
             }
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
@@ -51,11 +48,11 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         String prefix = code + (path.isEmpty() ? "" : ": " + path);
         String detail =
                 message.startsWith(prefix) ? message.substring(prefix.length()).replaceFirst("^: ", "") : message;
-        boolean isFinal = info.getMetadataOrDefault("retryable", "").equals("false");
+        String delayMs = trailers.get(RETRY_AFTER_MS);
         long zxid = Long.parseLong(info.getMetadataOrDefault("zxid", "0"));
         int part = Integer.parseInt(info.getMetadataOrDefault("part", "-1"));
         return new Failure(
-                code, chroot.relative(path), detail, isTransient(code) && !isFinal, retryAfterMs, zxid, part);
+                code, chroot.relative(path), detail, delayMs != null, delayMs == null ? 0 : Long.parseLong(delayMs), zxid, part);
     }
 
     private static Code codeOf(Status.Code status) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FailureTest {
-    private static Failure decode(String reason, String message, Map<String, String> metadata) {
+    private static Failure decode(String reason, String message, Map<String, String> metadata, String... retryAfterMs) {
         var info = ErrorInfo.newBuilder()
                 .setDomain("grove")
                 .setReason(reason)
@@ -21,13 +21,16 @@ class FailureTest {
                 .setMessage(message)
                 .addDetails(Any.pack(info))
                 .build());
+        for (String delay : retryAfterMs) {
+            error.getTrailers().put(Failure.RETRY_AFTER_MS, delay);
+        }
         return Failure.decode(error.getStatus(), error.getTrailers(), new Chroot("/app"));
     }
 
     @Test
-    void retriesAnUnknownOutcomeUnlessTheReplicaForbidsIt() {
-        assertTrue(decode("OUTCOMEUNKNOWN", "the leader has changed", Map.of()).isRetryable());
-        assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of("retryable", "false"))
+    void retriesExactlyIfTheReplicaSendsADelay() {
+        assertTrue(decode("OUTCOMEUNKNOWN", "any text", Map.of(), "100").isRetryable());
+        assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of())
                 .isRetryable());
     }
 
