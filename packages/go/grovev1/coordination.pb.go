@@ -341,7 +341,7 @@ const (
 	Consistency_CONSISTENCY_UNSPECIFIED Consistency = 0
 	// The read is served from this replica's state. The result is never older than what the session has already seen, and
 	// lags behind the leader by at most 2 s. A replica that is further behind waits up to 2 s and then fails the call
-	// with UNAVAILABLE (reason CONNECTIONLOSS, with a RetryInfo); retry on another replica.
+	// with UNAVAILABLE (CONNECTIONLOSS); retry on another replica.
 	// A unary call with a session but without `min_zxid` needs a round trip to the leader, because the replica does not
 	// know what the session has read on other replicas. Local reads on the Session stream never contact the leader.
 	Consistency_CONSISTENCY_LOCAL Consistency = 1
@@ -6529,6 +6529,8 @@ type Answer struct {
 	// For a request with `next_write_sequence` that sets a watch: the events that this watch has had since `zxid`. They
 	// are not for the session's other persistent watches. A one-shot watch that has such an event is no longer set.
 	MissedEvents []*WatchEvent `protobuf:"bytes,6,rep,name=missed_events,json=missedEvents,proto3" json:"missed_events,omitempty"`
+	// A stable name for the cause of the error, as in the trailer `grove-cause`; empty if it has none.
+	Cause string `protobuf:"bytes,7,opt,name=cause,proto3" json:"cause,omitempty"`
 	// The result, if the request succeeded.
 	//
 	// Types that are valid to be assigned to Result:
@@ -6634,6 +6636,13 @@ func (x *Answer) GetMissedEvents() []*WatchEvent {
 		return x.MissedEvents
 	}
 	return nil
+}
+
+func (x *Answer) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
 }
 
 func (x *Answer) GetResult() isAnswer_Result {
@@ -7352,7 +7361,9 @@ type SessionEnded struct {
 	// - THROTTLEDOP: the client is not reading the stream, or there are too many sessions.
 	Code ErrorCode `protobuf:"varint,1,opt,name=code,proto3,enum=grove.v1.ErrorCode" json:"code,omitempty"`
 	// A human-readable explanation.
-	Message       string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	Message string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	// As in Answer.
+	Cause         string `protobuf:"bytes,3,opt,name=cause,proto3" json:"cause,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7397,6 +7408,13 @@ func (x *SessionEnded) GetCode() ErrorCode {
 func (x *SessionEnded) GetMessage() string {
 	if x != nil {
 		return x.Message
+	}
+	return ""
+}
+
+func (x *SessionEnded) GetCause() string {
+	if x != nil {
+		return x.Cause
 	}
 	return ""
 }
@@ -8674,14 +8692,15 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\tread_only\x18\b \x01(\bR\breadOnly\x12&\n" +
 	"\x0fmax_frame_bytes\x18\t \x01(\x05R\rmaxFrameBytes\x12.\n" +
 	"\x13orders_resent_reads\x18\n" +
-	" \x01(\bR\x11ordersResentReads\"\x84\x0e\n" +
+	" \x01(\bR\x11ordersResentReads\"\x9a\x0e\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\x12'\n" +
 	"\x04code\x18\x03 \x01(\x0e2\x13.grove.v1.ErrorCodeR\x04code\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12$\n" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x05R\fretryAfterMs\x129\n" +
-	"\rmissed_events\x18\x06 \x03(\v2\x14.grove.v1.WatchEventR\fmissedEvents\x122\n" +
+	"\rmissed_events\x18\x06 \x03(\v2\x14.grove.v1.WatchEventR\fmissedEvents\x12\x14\n" +
+	"\x05cause\x18\a \x01(\tR\x05cause\x122\n" +
 	"\x06create\x18\x10 \x01(\v2\x18.grove.v1.CreateResponseH\x00R\x06create\x122\n" +
 	"\x06delete\x18\x11 \x01(\v2\x18.grove.v1.DeleteResponseH\x00R\x06delete\x126\n" +
 	"\bset_data\x18\x12 \x01(\v2\x19.grove.v1.SetDataResponseH\x00R\asetData\x12/\n" +
@@ -8736,10 +8755,11 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\bBookmark\x12\x12\n" +
 	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12%\n" +
-	"\x0eaccess_changed\x18\x03 \x01(\bR\raccessChanged\"Q\n" +
+	"\x0eaccess_changed\x18\x03 \x01(\bR\raccessChanged\"g\n" +
 	"\fSessionEnded\x12'\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x13.grove.v1.ErrorCodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xf8\x02\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\x12\x14\n" +
+	"\x05cause\x18\x03 \x01(\tR\x05cause\"\xf8\x02\n" +
 	"\fWatchRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1c\n" +
 	"\trecursive\x18\x02 \x01(\bR\trecursive\x12!\n" +

@@ -1004,13 +1004,14 @@ class SessionStarted(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: bool = ..., max_frame_bytes: _Optional[int] = ..., orders_resent_reads: bool = ...) -> None: ...
 
 class Answer(_message.Message):
-    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "missed_events", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "missed_events", "cause", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     ZXID_FIELD_NUMBER: _ClassVar[int]
     CODE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     RETRY_AFTER_MS_FIELD_NUMBER: _ClassVar[int]
     MISSED_EVENTS_FIELD_NUMBER: _ClassVar[int]
+    CAUSE_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
     SET_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -1043,6 +1044,7 @@ class Answer(_message.Message):
     message: str
     retry_after_ms: int
     missed_events: _containers.RepeatedCompositeFieldContainer[WatchEvent]
+    cause: str
     create: CreateResponse
     delete: DeleteResponse
     set_data: SetDataResponse
@@ -1069,7 +1071,7 @@ class Answer(_message.Message):
     who_am_i: WhoAmIResponse
     list_quotas: ListQuotasResponse
     get_subtree: GetSubtreeResponse
-    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., missed_events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., missed_events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., cause: _Optional[str] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
 
 class WatchEvent(_message.Message):
     __slots__ = ("type", "path", "zxid", "cursor", "data", "stat", "previous_data", "data_absent", "previous_data_absent", "no_data", "no_previous_data")
@@ -1120,12 +1122,14 @@ class Bookmark(_message.Message):
     def __init__(self, zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., access_changed: bool = ...) -> None: ...
 
 class SessionEnded(_message.Message):
-    __slots__ = ("code", "message")
+    __slots__ = ("code", "message", "cause")
     CODE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    CAUSE_FIELD_NUMBER: _ClassVar[int]
     code: ErrorCode
     message: str
-    def __init__(self, code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ...) -> None: ...
+    cause: str
+    def __init__(self, code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., cause: _Optional[str] = ...) -> None: ...
 
 class WatchRequest(_message.Message):
     __slots__ = ("path", "recursive", "start_cursor", "types", "with_data", "with_previous_data", "bookmark_interval_ms", "initial_state", "max_depth", "call")

@@ -13,7 +13,8 @@ import java.util.Arrays;
 record Failure(Code code, String path, String detail, boolean isRetryable, long retryAfterMs, long zxid, int part) {
     static final Failure CLOSED = of(Code.CLOSED, "", "the client or the watch is closed; open a new one");
     /** A replica sends this trailer exactly if a retry can help. */
-    static final Metadata.Key<String> RETRY_AFTER_MS = Metadata.Key.of("grove-retry-after-ms", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> RETRY_AFTER_MS =
+            Metadata.Key.of("grove-retry-after-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     static Failure of(Code code, String path, String detail) {
         return new Failure(code, path, detail, isTransient(code), 0, 0, -1);
@@ -52,7 +53,13 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         long zxid = Long.parseLong(info.getMetadataOrDefault("zxid", "0"));
         int part = Integer.parseInt(info.getMetadataOrDefault("part", "-1"));
         return new Failure(
-                code, chroot.relative(path), detail, delayMs != null, delayMs == null ? 0 : Long.parseLong(delayMs), zxid, part);
+                code,
+                chroot.relative(path),
+                detail,
+                delayMs != null,
+                delayMs == null ? 0 : Long.parseLong(delayMs),
+                zxid,
+                part);
     }
 
     private static Code codeOf(Status.Code status) {

@@ -30,8 +30,7 @@ class FailureTest {
     @Test
     void retriesExactlyIfTheReplicaSendsADelay() {
         assertTrue(decode("OUTCOMEUNKNOWN", "any text", Map.of(), "100").isRetryable());
-        assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of())
-                .isRetryable());
+        assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of()).isRetryable());
     }
 
     @Test
