@@ -197,6 +197,8 @@ export interface WatchCall {
   /** Sends the current znodes before their changes, down to `maxDepth` levels below the path (0 or absent for all). */
   readonly initialState?: boolean;
   readonly maxDepth?: number;
+  /** Starts the stream only after a linearizable read barrier. */
+  readonly linearizable?: boolean;
   /** Allows the stream on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
   /** A session whose identities are also used for authorization. 0 or absent means no session. */

@@ -2124,10 +2124,8 @@ type GetSubtreeResponse struct {
 	// The token for the next page; empty on the last page.
 	NextPageToken []byte `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	// The position of the first page, repeated on every page. A recursive Watch with this `start_cursor` reports every
-	// change that the pages may lack. It also reports changes that later pages already show: ignore an event whose zxid
-	// is not greater than the `mzxid` that the pages returned for its path, and apply every other event in order. Do not
-	// compare with the zxid of an earlier event, because the events of a multi share one zxid. Until the watch has caught
-	// up with the last page, an event can name a znode that the pages lack, or a znode whose parent they lack.
+	// change that the pages may lack, and also changes that later pages already show. To keep a copy of a subtree, use
+	// WatchRequest.initial_state instead.
 	Cursor []byte `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// The zxid of the state from which this page was read; set only in unary responses.
 	Zxid          int64 `protobuf:"varint,15,opt,name=zxid,proto3" json:"zxid,omitempty"`

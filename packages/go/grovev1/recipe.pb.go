@@ -4,7 +4,7 @@
 // 	protoc        (unknown)
 // source: grove/v1/recipe.proto
 
-// Server-side locks, leader election and service discovery, for clients in any language.
+// Server-side locks, leader election, service discovery, queues and barriers, for clients in any language.
 
 package grovev1
 
@@ -664,6 +664,1029 @@ func (x *FollowHoldersResponse) GetZxid() int64 {
 	return 0
 }
 
+// PutItemRequest adds an item to a queue.
+type PutItemRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// A random ID for this item, 16 to 128 characters long. It takes the place of `call.request_id`: send the same ID in
+	// every attempt.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// The item's data.
+	Data []byte `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	// From 0 to 999; lower values are taken first. If unset, 100.
+	Priority *int32 `protobuf:"varint,4,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
+	// How long the item stays unavailable, in milliseconds by the cluster's clock; at most 10^13.
+	DelayMs int64 `protobuf:"varint,5,opt,name=delay_ms,json=delayMs,proto3" json:"delay_ms,omitempty"`
+	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
+	// Options, as for any write.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutItemRequest) Reset() {
+	*x = PutItemRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutItemRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutItemRequest) ProtoMessage() {}
+
+func (x *PutItemRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutItemRequest.ProtoReflect.Descriptor instead.
+func (*PutItemRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *PutItemRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *PutItemRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *PutItemRequest) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *PutItemRequest) GetPriority() int32 {
+	if x != nil && x.Priority != nil {
+		return *x.Priority
+	}
+	return 0
+}
+
+func (x *PutItemRequest) GetDelayMs() int64 {
+	if x != nil {
+		return x.DelayMs
+	}
+	return 0
+}
+
+func (x *PutItemRequest) GetAcl() []*Acl {
+	if x != nil {
+		return x.Acl
+	}
+	return nil
+}
+
+func (x *PutItemRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// PutItemResponse is the response to a PutItemRequest.
+type PutItemResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zxid of the write.
+	Zxid          int64 `protobuf:"varint,1,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutItemResponse) Reset() {
+	*x = PutItemResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutItemResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutItemResponse) ProtoMessage() {}
+
+func (x *PutItemResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutItemResponse.ProtoReflect.Descriptor instead.
+func (*PutItemResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *PutItemResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+// TakeItemRequest waits for an item, or renews the hold on it.
+type TakeItemRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// A random ID, as in HoldRequest.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// As in HoldRequest.
+	TimeoutMs int32 `protobuf:"varint,3,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
+	// The token from the previous response; 0 in the first call.
+	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
+	// As in HoldRequest.
+	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
+	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
+	// As in HoldRequest.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TakeItemRequest) Reset() {
+	*x = TakeItemRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TakeItemRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TakeItemRequest) ProtoMessage() {}
+
+func (x *TakeItemRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TakeItemRequest.ProtoReflect.Descriptor instead.
+func (*TakeItemRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *TakeItemRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *TakeItemRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *TakeItemRequest) GetTimeoutMs() int32 {
+	if x != nil {
+		return x.TimeoutMs
+	}
+	return 0
+}
+
+func (x *TakeItemRequest) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *TakeItemRequest) GetWaitMs() int32 {
+	if x != nil {
+		return x.WaitMs
+	}
+	return 0
+}
+
+func (x *TakeItemRequest) GetAcl() []*Acl {
+	if x != nil {
+		return x.Acl
+	}
+	return nil
+}
+
+func (x *TakeItemRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// TakeItemResponse is the response to a TakeItemRequest. Unless the state is HELD, it has only `reason` and `zxid`.
+type TakeItemResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// QUEUED if no item is available yet, HELD if the caller holds one, and LOST if this `id` has expired.
+	State HoldState `protobuf:"varint,1,opt,name=state,proto3,enum=grove.v1.HoldState" json:"state,omitempty"`
+	// The fencing token. Later holders of the item have higher tokens.
+	Token int64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
+	// As in HoldResponse.
+	ValidMs int32 `protobuf:"varint,3,opt,name=valid_ms,json=validMs,proto3" json:"valid_ms,omitempty"`
+	// If the state is LOST: a human-readable explanation.
+	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The path of the ephemeral znode that marks the item as taken. Deleting it revokes the hold.
+	Znode string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
+	// As in HoldResponse.
+	SessionId int64 `protobuf:"varint,8,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// As in HoldResponse.
+	Zxid int64 `protobuf:"varint,9,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	// As in HoldResponse.
+	NextCallMs int32 `protobuf:"varint,10,opt,name=next_call_ms,json=nextCallMs,proto3" json:"next_call_ms,omitempty"`
+	// The item's name, for CompleteItem.
+	Item string `protobuf:"bytes,11,opt,name=item,proto3" json:"item,omitempty"`
+	// The item's data. It is omitted if the request had a token, because the caller then has it already.
+	Data []byte `protobuf:"bytes,12,opt,name=data,proto3" json:"data,omitempty"`
+	// The attempt number, starting at 1. It includes attempts whose worker crashed.
+	Attempt       int32 `protobuf:"varint,13,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TakeItemResponse) Reset() {
+	*x = TakeItemResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TakeItemResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TakeItemResponse) ProtoMessage() {}
+
+func (x *TakeItemResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TakeItemResponse.ProtoReflect.Descriptor instead.
+func (*TakeItemResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *TakeItemResponse) GetState() HoldState {
+	if x != nil {
+		return x.State
+	}
+	return HoldState_HOLD_STATE_UNSPECIFIED
+}
+
+func (x *TakeItemResponse) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *TakeItemResponse) GetValidMs() int32 {
+	if x != nil {
+		return x.ValidMs
+	}
+	return 0
+}
+
+func (x *TakeItemResponse) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *TakeItemResponse) GetZnode() string {
+	if x != nil {
+		return x.Znode
+	}
+	return ""
+}
+
+func (x *TakeItemResponse) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+func (x *TakeItemResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+func (x *TakeItemResponse) GetNextCallMs() int32 {
+	if x != nil {
+		return x.NextCallMs
+	}
+	return 0
+}
+
+func (x *TakeItemResponse) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+func (x *TakeItemResponse) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *TakeItemResponse) GetAttempt() int32 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+// CompleteItemRequest removes a held item from its queue.
+type CompleteItemRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The ID that was passed to TakeItem.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// The token from TakeItem.
+	Token int64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
+	// The item's name from TakeItem.
+	Item string `protobuf:"bytes,4,opt,name=item,proto3" json:"item,omitempty"`
+	// The caller's own operations, as in MultiRequest.
+	Parts []*MultiPart `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
+	// Options, as for any write, with the same session as in TakeItem. `request_id` is not needed.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CompleteItemRequest) Reset() {
+	*x = CompleteItemRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompleteItemRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompleteItemRequest) ProtoMessage() {}
+
+func (x *CompleteItemRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompleteItemRequest.ProtoReflect.Descriptor instead.
+func (*CompleteItemRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *CompleteItemRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *CompleteItemRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *CompleteItemRequest) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *CompleteItemRequest) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+func (x *CompleteItemRequest) GetParts() []*MultiPart {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
+func (x *CompleteItemRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// CompleteItemResponse is the response to a CompleteItemRequest.
+type CompleteItemResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zxid of the write.
+	Zxid          int64 `protobuf:"varint,1,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CompleteItemResponse) Reset() {
+	*x = CompleteItemResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompleteItemResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompleteItemResponse) ProtoMessage() {}
+
+func (x *CompleteItemResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompleteItemResponse.ProtoReflect.Descriptor instead.
+func (*CompleteItemResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *CompleteItemResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+// ReleaseItemRequest gives up an item, or the wait for one.
+type ReleaseItemRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The ID that was passed to TakeItem. It cannot be used again.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// The token from TakeItem if the work on the item has failed. With 0, no attempt is counted.
+	Token int64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
+	// The backoff after an item's second failure, in milliseconds. It doubles after each further failure, and the first
+	// retry has none. If unset, 100.
+	RetryDelayMs *int64 `protobuf:"varint,4,opt,name=retry_delay_ms,json=retryDelayMs,proto3,oneof" json:"retry_delay_ms,omitempty"`
+	// The longest backoff, in milliseconds. If unset, 60000.
+	MaxRetryDelayMs *int64 `protobuf:"varint,5,opt,name=max_retry_delay_ms,json=maxRetryDelayMs,proto3,oneof" json:"max_retry_delay_ms,omitempty"`
+	// As in HoldRequest.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReleaseItemRequest) Reset() {
+	*x = ReleaseItemRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReleaseItemRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReleaseItemRequest) ProtoMessage() {}
+
+func (x *ReleaseItemRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReleaseItemRequest.ProtoReflect.Descriptor instead.
+func (*ReleaseItemRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *ReleaseItemRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *ReleaseItemRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ReleaseItemRequest) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *ReleaseItemRequest) GetRetryDelayMs() int64 {
+	if x != nil && x.RetryDelayMs != nil {
+		return *x.RetryDelayMs
+	}
+	return 0
+}
+
+func (x *ReleaseItemRequest) GetMaxRetryDelayMs() int64 {
+	if x != nil && x.MaxRetryDelayMs != nil {
+		return *x.MaxRetryDelayMs
+	}
+	return 0
+}
+
+func (x *ReleaseItemRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// ReleaseItemResponse is the response to a ReleaseItemRequest.
+type ReleaseItemResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A zxid at which the item is no longer held.
+	Zxid          int64 `protobuf:"varint,1,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReleaseItemResponse) Reset() {
+	*x = ReleaseItemResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReleaseItemResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReleaseItemResponse) ProtoMessage() {}
+
+func (x *ReleaseItemResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReleaseItemResponse.ProtoReflect.Descriptor instead.
+func (*ReleaseItemResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ReleaseItemResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+// EnterBarrierRequest waits for a group to form, or renews the membership.
+type EnterBarrierRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the barrier.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// A random ID, as in HoldRequest.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// As in HoldRequest.
+	TimeoutMs int32 `protobuf:"varint,3,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
+	// The token from the previous response; 0 in the first call.
+	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
+	// As in HoldRequest.
+	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
+	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
+	// The size of a group, from 1 to 5000.
+	Members int32 `protobuf:"varint,7,opt,name=members,proto3" json:"members,omitempty"`
+	// As in HoldRequest.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EnterBarrierRequest) Reset() {
+	*x = EnterBarrierRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EnterBarrierRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EnterBarrierRequest) ProtoMessage() {}
+
+func (x *EnterBarrierRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EnterBarrierRequest.ProtoReflect.Descriptor instead.
+func (*EnterBarrierRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *EnterBarrierRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *EnterBarrierRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *EnterBarrierRequest) GetTimeoutMs() int32 {
+	if x != nil {
+		return x.TimeoutMs
+	}
+	return 0
+}
+
+func (x *EnterBarrierRequest) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *EnterBarrierRequest) GetWaitMs() int32 {
+	if x != nil {
+		return x.WaitMs
+	}
+	return 0
+}
+
+func (x *EnterBarrierRequest) GetAcl() []*Acl {
+	if x != nil {
+		return x.Acl
+	}
+	return nil
+}
+
+func (x *EnterBarrierRequest) GetMembers() int32 {
+	if x != nil {
+		return x.Members
+	}
+	return 0
+}
+
+func (x *EnterBarrierRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// EnterBarrierResponse is the response to an EnterBarrierRequest. Unless the state is HELD, it has only `reason` and
+// `zxid`.
+type EnterBarrierResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// QUEUED while members are missing, HELD once the caller is in a group, and LOST if this `id` has expired.
+	State HoldState `protobuf:"varint,1,opt,name=state,proto3,enum=grove.v1.HoldState" json:"state,omitempty"`
+	// The creation zxid of the caller's znode.
+	Token int64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
+	// As in HoldResponse.
+	ValidMs int32 `protobuf:"varint,3,opt,name=valid_ms,json=validMs,proto3" json:"valid_ms,omitempty"`
+	// If the state is LOST: a human-readable explanation.
+	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The path of the caller's ephemeral znode.
+	Znode string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
+	// As in HoldResponse.
+	SessionId int64 `protobuf:"varint,8,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// As in HoldResponse.
+	Zxid int64 `protobuf:"varint,9,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	// As in HoldResponse.
+	NextCallMs int32 `protobuf:"varint,10,opt,name=next_call_ms,json=nextCallMs,proto3" json:"next_call_ms,omitempty"`
+	// Identifies the group, for LeaveBarrier. Later groups have higher numbers.
+	Group         int64 `protobuf:"varint,11,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EnterBarrierResponse) Reset() {
+	*x = EnterBarrierResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EnterBarrierResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EnterBarrierResponse) ProtoMessage() {}
+
+func (x *EnterBarrierResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EnterBarrierResponse.ProtoReflect.Descriptor instead.
+func (*EnterBarrierResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *EnterBarrierResponse) GetState() HoldState {
+	if x != nil {
+		return x.State
+	}
+	return HoldState_HOLD_STATE_UNSPECIFIED
+}
+
+func (x *EnterBarrierResponse) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *EnterBarrierResponse) GetValidMs() int32 {
+	if x != nil {
+		return x.ValidMs
+	}
+	return 0
+}
+
+func (x *EnterBarrierResponse) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *EnterBarrierResponse) GetZnode() string {
+	if x != nil {
+		return x.Znode
+	}
+	return ""
+}
+
+func (x *EnterBarrierResponse) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+func (x *EnterBarrierResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+func (x *EnterBarrierResponse) GetNextCallMs() int32 {
+	if x != nil {
+		return x.NextCallMs
+	}
+	return 0
+}
+
+func (x *EnterBarrierResponse) GetGroup() int64 {
+	if x != nil {
+		return x.Group
+	}
+	return 0
+}
+
+// LeaveBarrierRequest leaves a double barrier.
+type LeaveBarrierRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the barrier.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The ID that was passed to EnterBarrier. It cannot enter again.
+	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// The group from EnterBarrier, or 0 to leave without waiting.
+	Group int64 `protobuf:"varint,3,opt,name=group,proto3" json:"group,omitempty"`
+	// The maximum time that the call blocks, in milliseconds, up to 5000; 0 for 1 second.
+	WaitMs int32 `protobuf:"varint,4,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
+	// As in HoldRequest.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeaveBarrierRequest) Reset() {
+	*x = LeaveBarrierRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeaveBarrierRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeaveBarrierRequest) ProtoMessage() {}
+
+func (x *LeaveBarrierRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeaveBarrierRequest.ProtoReflect.Descriptor instead.
+func (*LeaveBarrierRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *LeaveBarrierRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *LeaveBarrierRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *LeaveBarrierRequest) GetGroup() int64 {
+	if x != nil {
+		return x.Group
+	}
+	return 0
+}
+
+func (x *LeaveBarrierRequest) GetWaitMs() int32 {
+	if x != nil {
+		return x.WaitMs
+	}
+	return 0
+}
+
+func (x *LeaveBarrierRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// LeaveBarrierResponse is the response to a LeaveBarrierRequest.
+type LeaveBarrierResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of the group's members that have not left yet.
+	Remaining int32 `protobuf:"varint,1,opt,name=remaining,proto3" json:"remaining,omitempty"`
+	// If `remaining` is 0, a read at this zxid sees what every member wrote before it left.
+	Zxid          int64 `protobuf:"varint,2,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeaveBarrierResponse) Reset() {
+	*x = LeaveBarrierResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeaveBarrierResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeaveBarrierResponse) ProtoMessage() {}
+
+func (x *LeaveBarrierResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeaveBarrierResponse.ProtoReflect.Descriptor instead.
+func (*LeaveBarrierResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *LeaveBarrierResponse) GetRemaining() int32 {
+	if x != nil {
+		return x.Remaining
+	}
+	return 0
+}
+
+func (x *LeaveBarrierResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
 var File_grove_v1_recipe_proto protoreflect.FileDescriptor
 
 const file_grove_v1_recipe_proto_rawDesc = "" +
@@ -714,7 +1737,94 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x15FollowHoldersResponse\x12*\n" +
 	"\aholders\x18\x01 \x03(\v2\x10.grove.v1.HolderR\aholders\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x05R\x05count\x12\x12\n" +
-	"\x04zxid\x18\x03 \x01(\x03R\x04zxid*\x98\x01\n" +
+	"\x04zxid\x18\x03 \x01(\x03R\x04zxid\"\xdd\x01\n" +
+	"\x0ePutItemRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\x12\x1f\n" +
+	"\bpriority\x18\x04 \x01(\x05H\x00R\bpriority\x88\x01\x01\x12\x19\n" +
+	"\bdelay_ms\x18\x05 \x01(\x03R\adelayMs\x12\x1f\n" +
+	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\v\n" +
+	"\t_priority\"%\n" +
+	"\x0fPutItemResponse\x12\x12\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\xcf\x01\n" +
+	"\x0fTakeItemRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x1d\n" +
+	"\n" +
+	"timeout_ms\x18\x03 \x01(\x05R\ttimeoutMs\x12\x14\n" +
+	"\x05token\x18\x04 \x01(\x03R\x05token\x12\x17\n" +
+	"\await_ms\x18\x05 \x01(\x05R\x06waitMs\x12\x1f\n" +
+	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xb3\x02\n" +
+	"\x10TakeItemResponse\x12)\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x13.grove.v1.HoldStateR\x05state\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\x03R\x05token\x12\x19\n" +
+	"\bvalid_ms\x18\x03 \x01(\x05R\avalidMs\x12\x16\n" +
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05znode\x18\a \x01(\tR\x05znode\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\b \x01(\x03R\tsessionId\x12\x12\n" +
+	"\x04zxid\x18\t \x01(\x03R\x04zxid\x12 \n" +
+	"\fnext_call_ms\x18\n" +
+	" \x01(\x05R\n" +
+	"nextCallMs\x12\x12\n" +
+	"\x04item\x18\v \x01(\tR\x04item\x12\x12\n" +
+	"\x04data\x18\f \x01(\fR\x04data\x12\x18\n" +
+	"\aattempt\x18\r \x01(\x05R\aattempt\"\xb9\x01\n" +
+	"\x13CompleteItemRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
+	"\x05token\x18\x03 \x01(\x03R\x05token\x12\x12\n" +
+	"\x04item\x18\x04 \x01(\tR\x04item\x12)\n" +
+	"\x05parts\x18\x05 \x03(\v2\x13.grove.v1.MultiPartR\x05parts\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"*\n" +
+	"\x14CompleteItemResponse\x12\x12\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\x80\x02\n" +
+	"\x12ReleaseItemRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
+	"\x05token\x18\x03 \x01(\x03R\x05token\x12)\n" +
+	"\x0eretry_delay_ms\x18\x04 \x01(\x03H\x00R\fretryDelayMs\x88\x01\x01\x120\n" +
+	"\x12max_retry_delay_ms\x18\x05 \x01(\x03H\x01R\x0fmaxRetryDelayMs\x88\x01\x01\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\x11\n" +
+	"\x0f_retry_delay_msB\x15\n" +
+	"\x13_max_retry_delay_ms\")\n" +
+	"\x13ReleaseItemResponse\x12\x12\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\xed\x01\n" +
+	"\x13EnterBarrierRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x1d\n" +
+	"\n" +
+	"timeout_ms\x18\x03 \x01(\x05R\ttimeoutMs\x12\x14\n" +
+	"\x05token\x18\x04 \x01(\x03R\x05token\x12\x17\n" +
+	"\await_ms\x18\x05 \x01(\x05R\x06waitMs\x12\x1f\n" +
+	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12\x18\n" +
+	"\amembers\x18\a \x01(\x05R\amembers\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x8b\x02\n" +
+	"\x14EnterBarrierResponse\x12)\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x13.grove.v1.HoldStateR\x05state\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\x03R\x05token\x12\x19\n" +
+	"\bvalid_ms\x18\x03 \x01(\x05R\avalidMs\x12\x16\n" +
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05znode\x18\a \x01(\tR\x05znode\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\b \x01(\x03R\tsessionId\x12\x12\n" +
+	"\x04zxid\x18\t \x01(\x03R\x04zxid\x12 \n" +
+	"\fnext_call_ms\x18\n" +
+	" \x01(\x05R\n" +
+	"nextCallMs\x12\x14\n" +
+	"\x05group\x18\v \x01(\x03R\x05group\"\x93\x01\n" +
+	"\x13LeaveBarrierRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
+	"\x05group\x18\x03 \x01(\x03R\x05group\x12\x17\n" +
+	"\await_ms\x18\x04 \x01(\x05R\x06waitMs\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"H\n" +
+	"\x14LeaveBarrierResponse\x12\x1c\n" +
+	"\tremaining\x18\x01 \x01(\x05R\tremaining\x12\x12\n" +
+	"\x04zxid\x18\x02 \x01(\x03R\x04zxid*\x98\x01\n" +
 	"\bHoldKind\x12\x19\n" +
 	"\x15HOLD_KIND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13HOLD_KIND_EXCLUSIVE\x10\x01\x12\x12\n" +
@@ -726,10 +1836,16 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x16HOLD_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11HOLD_STATE_QUEUED\x10\x01\x12\x13\n" +
 	"\x0fHOLD_STATE_HELD\x10\x02\x12\x13\n" +
-	"\x0fHOLD_STATE_LOST\x10\x032\x9a\x01\n" +
+	"\x0fHOLD_STATE_LOST\x10\x032\xd6\x04\n" +
 	"\rRecipeService\x125\n" +
 	"\x04Hold\x12\x15.grove.v1.HoldRequest\x1a\x16.grove.v1.HoldResponse\x12R\n" +
-	"\rFollowHolders\x12\x1e.grove.v1.FollowHoldersRequest\x1a\x1f.grove.v1.FollowHoldersResponse0\x01B#Z!grovekeeper.example/grove/grovev1b\x06proto3"
+	"\rFollowHolders\x12\x1e.grove.v1.FollowHoldersRequest\x1a\x1f.grove.v1.FollowHoldersResponse0\x01\x12>\n" +
+	"\aPutItem\x12\x18.grove.v1.PutItemRequest\x1a\x19.grove.v1.PutItemResponse\x12A\n" +
+	"\bTakeItem\x12\x19.grove.v1.TakeItemRequest\x1a\x1a.grove.v1.TakeItemResponse\x12M\n" +
+	"\fCompleteItem\x12\x1d.grove.v1.CompleteItemRequest\x1a\x1e.grove.v1.CompleteItemResponse\x12J\n" +
+	"\vReleaseItem\x12\x1c.grove.v1.ReleaseItemRequest\x1a\x1d.grove.v1.ReleaseItemResponse\x12M\n" +
+	"\fEnterBarrier\x12\x1d.grove.v1.EnterBarrierRequest\x1a\x1e.grove.v1.EnterBarrierResponse\x12M\n" +
+	"\fLeaveBarrier\x12\x1d.grove.v1.LeaveBarrierRequest\x1a\x1e.grove.v1.LeaveBarrierResponseB#Z!grovekeeper.example/grove/grovev1b\x06proto3"
 
 var (
 	file_grove_v1_recipe_proto_rawDescOnce sync.Once
@@ -744,7 +1860,7 @@ func file_grove_v1_recipe_proto_rawDescGZIP() []byte {
 }
 
 var file_grove_v1_recipe_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_grove_v1_recipe_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_grove_v1_recipe_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_grove_v1_recipe_proto_goTypes = []any{
 	(HoldKind)(0),                 // 0: grove.v1.HoldKind
 	(HoldState)(0),                // 1: grove.v1.HoldState
@@ -753,23 +1869,61 @@ var file_grove_v1_recipe_proto_goTypes = []any{
 	(*FollowHoldersRequest)(nil),  // 4: grove.v1.FollowHoldersRequest
 	(*Holder)(nil),                // 5: grove.v1.Holder
 	(*FollowHoldersResponse)(nil), // 6: grove.v1.FollowHoldersResponse
-	(*CallOptions)(nil),           // 7: grove.v1.CallOptions
+	(*PutItemRequest)(nil),        // 7: grove.v1.PutItemRequest
+	(*PutItemResponse)(nil),       // 8: grove.v1.PutItemResponse
+	(*TakeItemRequest)(nil),       // 9: grove.v1.TakeItemRequest
+	(*TakeItemResponse)(nil),      // 10: grove.v1.TakeItemResponse
+	(*CompleteItemRequest)(nil),   // 11: grove.v1.CompleteItemRequest
+	(*CompleteItemResponse)(nil),  // 12: grove.v1.CompleteItemResponse
+	(*ReleaseItemRequest)(nil),    // 13: grove.v1.ReleaseItemRequest
+	(*ReleaseItemResponse)(nil),   // 14: grove.v1.ReleaseItemResponse
+	(*EnterBarrierRequest)(nil),   // 15: grove.v1.EnterBarrierRequest
+	(*EnterBarrierResponse)(nil),  // 16: grove.v1.EnterBarrierResponse
+	(*LeaveBarrierRequest)(nil),   // 17: grove.v1.LeaveBarrierRequest
+	(*LeaveBarrierResponse)(nil),  // 18: grove.v1.LeaveBarrierResponse
+	(*CallOptions)(nil),           // 19: grove.v1.CallOptions
+	(*Acl)(nil),                   // 20: grove.v1.Acl
+	(*MultiPart)(nil),             // 21: grove.v1.MultiPart
 }
 var file_grove_v1_recipe_proto_depIdxs = []int32{
-	0, // 0: grove.v1.HoldRequest.kind:type_name -> grove.v1.HoldKind
-	7, // 1: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
-	1, // 2: grove.v1.HoldResponse.state:type_name -> grove.v1.HoldState
-	7, // 3: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
-	5, // 4: grove.v1.FollowHoldersResponse.holders:type_name -> grove.v1.Holder
-	2, // 5: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
-	4, // 6: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
-	3, // 7: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
-	6, // 8: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
-	7, // [7:9] is the sub-list for method output_type
-	5, // [5:7] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	0,  // 0: grove.v1.HoldRequest.kind:type_name -> grove.v1.HoldKind
+	19, // 1: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 2: grove.v1.HoldResponse.state:type_name -> grove.v1.HoldState
+	19, // 3: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
+	5,  // 4: grove.v1.FollowHoldersResponse.holders:type_name -> grove.v1.Holder
+	20, // 5: grove.v1.PutItemRequest.acl:type_name -> grove.v1.Acl
+	19, // 6: grove.v1.PutItemRequest.call:type_name -> grove.v1.CallOptions
+	20, // 7: grove.v1.TakeItemRequest.acl:type_name -> grove.v1.Acl
+	19, // 8: grove.v1.TakeItemRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 9: grove.v1.TakeItemResponse.state:type_name -> grove.v1.HoldState
+	21, // 10: grove.v1.CompleteItemRequest.parts:type_name -> grove.v1.MultiPart
+	19, // 11: grove.v1.CompleteItemRequest.call:type_name -> grove.v1.CallOptions
+	19, // 12: grove.v1.ReleaseItemRequest.call:type_name -> grove.v1.CallOptions
+	20, // 13: grove.v1.EnterBarrierRequest.acl:type_name -> grove.v1.Acl
+	19, // 14: grove.v1.EnterBarrierRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 15: grove.v1.EnterBarrierResponse.state:type_name -> grove.v1.HoldState
+	19, // 16: grove.v1.LeaveBarrierRequest.call:type_name -> grove.v1.CallOptions
+	2,  // 17: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
+	4,  // 18: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
+	7,  // 19: grove.v1.RecipeService.PutItem:input_type -> grove.v1.PutItemRequest
+	9,  // 20: grove.v1.RecipeService.TakeItem:input_type -> grove.v1.TakeItemRequest
+	11, // 21: grove.v1.RecipeService.CompleteItem:input_type -> grove.v1.CompleteItemRequest
+	13, // 22: grove.v1.RecipeService.ReleaseItem:input_type -> grove.v1.ReleaseItemRequest
+	15, // 23: grove.v1.RecipeService.EnterBarrier:input_type -> grove.v1.EnterBarrierRequest
+	17, // 24: grove.v1.RecipeService.LeaveBarrier:input_type -> grove.v1.LeaveBarrierRequest
+	3,  // 25: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
+	6,  // 26: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
+	8,  // 27: grove.v1.RecipeService.PutItem:output_type -> grove.v1.PutItemResponse
+	10, // 28: grove.v1.RecipeService.TakeItem:output_type -> grove.v1.TakeItemResponse
+	12, // 29: grove.v1.RecipeService.CompleteItem:output_type -> grove.v1.CompleteItemResponse
+	14, // 30: grove.v1.RecipeService.ReleaseItem:output_type -> grove.v1.ReleaseItemResponse
+	16, // 31: grove.v1.RecipeService.EnterBarrier:output_type -> grove.v1.EnterBarrierResponse
+	18, // 32: grove.v1.RecipeService.LeaveBarrier:output_type -> grove.v1.LeaveBarrierResponse
+	25, // [25:33] is the sub-list for method output_type
+	17, // [17:25] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_recipe_proto_init() }
@@ -779,13 +1933,15 @@ func file_grove_v1_recipe_proto_init() {
 	}
 	file_grove_v1_coordination_proto_init()
 	file_grove_v1_recipe_proto_msgTypes[0].OneofWrappers = []any{}
+	file_grove_v1_recipe_proto_msgTypes[5].OneofWrappers = []any{}
+	file_grove_v1_recipe_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_grove_v1_recipe_proto_rawDesc), len(file_grove_v1_recipe_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   5,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -4,7 +4,7 @@
 // - protoc             (unknown)
 // source: grove/v1/recipe.proto
 
-// Server-side locks, leader election and service discovery, for clients in any language.
+// Server-side locks, leader election, service discovery, queues and barriers, for clients in any language.
 
 package grovev1
 
@@ -23,6 +23,12 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	RecipeService_Hold_FullMethodName          = "/grove.v1.RecipeService/Hold"
 	RecipeService_FollowHolders_FullMethodName = "/grove.v1.RecipeService/FollowHolders"
+	RecipeService_PutItem_FullMethodName       = "/grove.v1.RecipeService/PutItem"
+	RecipeService_TakeItem_FullMethodName      = "/grove.v1.RecipeService/TakeItem"
+	RecipeService_CompleteItem_FullMethodName  = "/grove.v1.RecipeService/CompleteItem"
+	RecipeService_ReleaseItem_FullMethodName   = "/grove.v1.RecipeService/ReleaseItem"
+	RecipeService_EnterBarrier_FullMethodName  = "/grove.v1.RecipeService/EnterBarrier"
+	RecipeService_LeaveBarrier_FullMethodName  = "/grove.v1.RecipeService/LeaveBarrier"
 )
 
 // RecipeServiceClient is the client API for RecipeService service.
@@ -46,6 +52,28 @@ type RecipeServiceClient interface {
 	// ends the stream with UNAVAILABLE (CONNECTIONLOSS). In that case, or after 15 seconds without a message, reconnect
 	// to another replica. The stream ends with AUTHFAILED when the caller's bearer token expires; call again with a new token.
 	FollowHolders(ctx context.Context, in *FollowHoldersRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[FollowHoldersResponse], error)
+	// PutItem adds an item to a queue, once per `id`. Requires CREATE on PATH/entries, or with a delay on PATH/delayed.
+	// Missing znodes are created.
+	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*PutItemResponse, error)
+	// TakeItem waits for an item of a queue and then holds it, so that no other worker receives it. Repeat the call like
+	// Hold, with the same `id` and the last `token`. End with CompleteItem or ReleaseItem, and use a new `id` for the next
+	// item. If the worker stops calling, the item goes to another worker.
+	// Items are taken by priority, then oldest first. Retries alternate with new items, so failing items block no others.
+	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
+	TakeItem(ctx context.Context, in *TakeItemRequest, opts ...grpc.CallOption) (*TakeItemResponse, error)
+	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
+	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
+	// nothing changes and the item is still held.
+	CompleteItem(ctx context.Context, in *CompleteItemRequest, opts ...grpc.CallOption) (*CompleteItemResponse, error)
+	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
+	ReleaseItem(ctx context.Context, in *ReleaseItemRequest, opts ...grpc.CallOption) (*ReleaseItemResponse, error)
+	// EnterBarrier joins a double barrier. Repeat the call like Hold. The state is HELD once `members` callers are present
+	// together. They then form a group, and later callers wait for the next group.
+	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
+	EnterBarrier(ctx context.Context, in *EnterBarrierRequest, opts ...grpc.CallOption) (*EnterBarrierResponse, error)
+	// LeaveBarrier leaves a double barrier, and waits for the rest of the group. Repeat the call until `remaining` is 0. A
+	// member that has stopped calling EnterBarrier counts as having left once it expires.
+	LeaveBarrier(ctx context.Context, in *LeaveBarrierRequest, opts ...grpc.CallOption) (*LeaveBarrierResponse, error)
 }
 
 type recipeServiceClient struct {
@@ -85,6 +113,66 @@ func (c *recipeServiceClient) FollowHolders(ctx context.Context, in *FollowHolde
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type RecipeService_FollowHoldersClient = grpc.ServerStreamingClient[FollowHoldersResponse]
 
+func (c *recipeServiceClient) PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*PutItemResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PutItemResponse)
+	err := c.cc.Invoke(ctx, RecipeService_PutItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) TakeItem(ctx context.Context, in *TakeItemRequest, opts ...grpc.CallOption) (*TakeItemResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TakeItemResponse)
+	err := c.cc.Invoke(ctx, RecipeService_TakeItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) CompleteItem(ctx context.Context, in *CompleteItemRequest, opts ...grpc.CallOption) (*CompleteItemResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CompleteItemResponse)
+	err := c.cc.Invoke(ctx, RecipeService_CompleteItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) ReleaseItem(ctx context.Context, in *ReleaseItemRequest, opts ...grpc.CallOption) (*ReleaseItemResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReleaseItemResponse)
+	err := c.cc.Invoke(ctx, RecipeService_ReleaseItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) EnterBarrier(ctx context.Context, in *EnterBarrierRequest, opts ...grpc.CallOption) (*EnterBarrierResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EnterBarrierResponse)
+	err := c.cc.Invoke(ctx, RecipeService_EnterBarrier_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) LeaveBarrier(ctx context.Context, in *LeaveBarrierRequest, opts ...grpc.CallOption) (*LeaveBarrierResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(LeaveBarrierResponse)
+	err := c.cc.Invoke(ctx, RecipeService_LeaveBarrier_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // RecipeServiceServer is the server API for RecipeService service.
 // All implementations must embed UnimplementedRecipeServiceServer
 // for forward compatibility.
@@ -106,6 +194,28 @@ type RecipeServiceServer interface {
 	// ends the stream with UNAVAILABLE (CONNECTIONLOSS). In that case, or after 15 seconds without a message, reconnect
 	// to another replica. The stream ends with AUTHFAILED when the caller's bearer token expires; call again with a new token.
 	FollowHolders(*FollowHoldersRequest, grpc.ServerStreamingServer[FollowHoldersResponse]) error
+	// PutItem adds an item to a queue, once per `id`. Requires CREATE on PATH/entries, or with a delay on PATH/delayed.
+	// Missing znodes are created.
+	PutItem(context.Context, *PutItemRequest) (*PutItemResponse, error)
+	// TakeItem waits for an item of a queue and then holds it, so that no other worker receives it. Repeat the call like
+	// Hold, with the same `id` and the last `token`. End with CompleteItem or ReleaseItem, and use a new `id` for the next
+	// item. If the worker stops calling, the item goes to another worker.
+	// Items are taken by priority, then oldest first. Retries alternate with new items, so failing items block no others.
+	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
+	TakeItem(context.Context, *TakeItemRequest) (*TakeItemResponse, error)
+	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
+	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
+	// nothing changes and the item is still held.
+	CompleteItem(context.Context, *CompleteItemRequest) (*CompleteItemResponse, error)
+	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
+	ReleaseItem(context.Context, *ReleaseItemRequest) (*ReleaseItemResponse, error)
+	// EnterBarrier joins a double barrier. Repeat the call like Hold. The state is HELD once `members` callers are present
+	// together. They then form a group, and later callers wait for the next group.
+	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
+	EnterBarrier(context.Context, *EnterBarrierRequest) (*EnterBarrierResponse, error)
+	// LeaveBarrier leaves a double barrier, and waits for the rest of the group. Repeat the call until `remaining` is 0. A
+	// member that has stopped calling EnterBarrier counts as having left once it expires.
+	LeaveBarrier(context.Context, *LeaveBarrierRequest) (*LeaveBarrierResponse, error)
 	mustEmbedUnimplementedRecipeServiceServer()
 }
 
@@ -121,6 +231,24 @@ func (UnimplementedRecipeServiceServer) Hold(context.Context, *HoldRequest) (*Ho
 }
 func (UnimplementedRecipeServiceServer) FollowHolders(*FollowHoldersRequest, grpc.ServerStreamingServer[FollowHoldersResponse]) error {
 	return status.Error(codes.Unimplemented, "method FollowHolders not implemented")
+}
+func (UnimplementedRecipeServiceServer) PutItem(context.Context, *PutItemRequest) (*PutItemResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PutItem not implemented")
+}
+func (UnimplementedRecipeServiceServer) TakeItem(context.Context, *TakeItemRequest) (*TakeItemResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method TakeItem not implemented")
+}
+func (UnimplementedRecipeServiceServer) CompleteItem(context.Context, *CompleteItemRequest) (*CompleteItemResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CompleteItem not implemented")
+}
+func (UnimplementedRecipeServiceServer) ReleaseItem(context.Context, *ReleaseItemRequest) (*ReleaseItemResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReleaseItem not implemented")
+}
+func (UnimplementedRecipeServiceServer) EnterBarrier(context.Context, *EnterBarrierRequest) (*EnterBarrierResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method EnterBarrier not implemented")
+}
+func (UnimplementedRecipeServiceServer) LeaveBarrier(context.Context, *LeaveBarrierRequest) (*LeaveBarrierResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method LeaveBarrier not implemented")
 }
 func (UnimplementedRecipeServiceServer) mustEmbedUnimplementedRecipeServiceServer() {}
 func (UnimplementedRecipeServiceServer) testEmbeddedByValue()                       {}
@@ -172,6 +300,114 @@ func _RecipeService_FollowHolders_Handler(srv interface{}, stream grpc.ServerStr
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type RecipeService_FollowHoldersServer = grpc.ServerStreamingServer[FollowHoldersResponse]
 
+func _RecipeService_PutItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PutItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).PutItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_PutItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).PutItem(ctx, req.(*PutItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_TakeItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TakeItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).TakeItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_TakeItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).TakeItem(ctx, req.(*TakeItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_CompleteItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CompleteItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).CompleteItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_CompleteItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).CompleteItem(ctx, req.(*CompleteItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_ReleaseItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReleaseItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).ReleaseItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_ReleaseItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).ReleaseItem(ctx, req.(*ReleaseItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_EnterBarrier_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EnterBarrierRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).EnterBarrier(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_EnterBarrier_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).EnterBarrier(ctx, req.(*EnterBarrierRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_LeaveBarrier_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LeaveBarrierRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).LeaveBarrier(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_LeaveBarrier_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).LeaveBarrier(ctx, req.(*LeaveBarrierRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // RecipeService_ServiceDesc is the grpc.ServiceDesc for RecipeService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -182,6 +418,30 @@ var RecipeService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Hold",
 			Handler:    _RecipeService_Hold_Handler,
+		},
+		{
+			MethodName: "PutItem",
+			Handler:    _RecipeService_PutItem_Handler,
+		},
+		{
+			MethodName: "TakeItem",
+			Handler:    _RecipeService_TakeItem_Handler,
+		},
+		{
+			MethodName: "CompleteItem",
+			Handler:    _RecipeService_CompleteItem_Handler,
+		},
+		{
+			MethodName: "ReleaseItem",
+			Handler:    _RecipeService_ReleaseItem_Handler,
+		},
+		{
+			MethodName: "EnterBarrier",
+			Handler:    _RecipeService_EnterBarrier_Handler,
+		},
+		{
+			MethodName: "LeaveBarrier",
+			Handler:    _RecipeService_LeaveBarrier_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

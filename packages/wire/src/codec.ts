@@ -21,7 +21,15 @@ export function decodeWatchRequest(bytes: Uint8Array): WatchRequest | null {
   if (message === null) return null;
   const { call, ...request } = message;
   const { allowReadOnly, sessionId, sessionSecret, minZxid, credentials } = call;
-  return { ...request, allowReadOnly, sessionId, sessionSecret, minZxid, credentials };
+  return {
+    ...request,
+    allowReadOnly,
+    sessionId,
+    sessionSecret,
+    minZxid,
+    credentials,
+    ...(call.consistency === 2 && { linearizable: true }),
+  };
 }
 
 export interface SessionGrant {

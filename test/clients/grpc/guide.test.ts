@@ -158,8 +158,11 @@ describe('on a replica', () => {
     const [watch, holders] = [stream('Watch', { path: '/late' }, expiring), stream('FollowHolders', { path: '/late' }, expiring)];
     for (const { ended, responses } of [watch, holders]) {
       expect((await ended)[0].details).toMatch(/^AUTHFAILED.*expired/);
+      expect((await ended)[0].metadata.get('grove-retry-after-ms')).toEqual(['100']);
       expect(responses).not.toEqual([]);
     }
+    const [refusal] = await stream('Watch', { path: '/late' }, expiring).ended;
+    expect([refusal.metadata.get('grove-error'), refusal.metadata.get('grove-retry-after-ms')]).toEqual([['AUTHFAILED'], []]);
     await call('Create', { path: '/late' });
     const resumed = stream('Watch', { path: '/late', start_cursor: watch.responses.at(-1)?.cursor }, issuer.token({ sub: 'ann' }));
     const events = await until('the event arrives', 10_000, () => resumed.responses.find((response) => response.events?.length)?.events);

@@ -108,6 +108,13 @@ test('the Connect client can call, watch and receive errors over every transport
       stop.abort();
       expect(await watched).toBe(Code.Canceled);
 
+      const mirrored: unknown[] = [];
+      for await (const response of (client as Streams)['watch']?.({ path, initialState: true }) ?? []) {
+        mirrored.push(response);
+        if (response['consistent'] === true) break;
+      }
+      expect(mirrored).toMatchObject([{ clearPrefixes: ['/'] }, { events: [{ path, stat: { dataLength: large.length } }] }]);
+
       const error = await (client as Calls)['create']?.({ path }).catch((reason: unknown) => ConnectError.from(reason));
       expect(error).toMatchObject({ code: Code.AlreadyExists, rawMessage: `NODEEXISTS: ${path}` });
     }
@@ -157,6 +164,28 @@ testWithCurl(
   },
   60_000,
 );
+
+test('a watch with the initial state works with plain JSON', async () => {
+  await withReplica(async (cluster) => {
+    const call = (method: string, request: object) =>
+      fetch(`http://${cluster.endpoint(1)}/grove.v1.CoordinationService/${method}`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(request),
+      });
+    expect((await call('Create', { path: '/mirrored/a', data: 'MQ==', parents: true })).status).toBe(200);
+    const request = { path: '/mirrored', recursive: true, initialState: true, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
+    let text = '';
+    for await (const bytes of (await call('Watch', request)).body ?? []) {
+      text += Buffer.from(bytes as Uint8Array).toString();
+      if (/"consistent":true.*\n/.test(text)) break;
+    }
+    expect(text.split('\n', 2).map((line): unknown => JSON.parse(line))).toMatchObject([
+      { clearPrefixes: ['/'], consistent: false },
+      { events: [{ path: '/mirrored' }, { path: '/mirrored/a', data: 'MQ==' }], consistent: true },
+    ]);
+  });
+});
 
 test('invalid base64 returns 400 and stores nothing; unpadded, URL-safe and line-wrapped base64 are stored exactly', async () => {
   await withReplica(async (cluster) => {

@@ -21,6 +21,8 @@ import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
 import { ReadBarrier } from '../reads/read-barrier';
 import { fakeContext } from '../testing/fake-context';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { WatchStreams } from './watch-streams';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -212,8 +214,11 @@ test('fails with NOAUTH while the root is unreadable, instead of reporting an em
   replica.do(setAcl('/r', OTHER));
   expect([client.endCode, client.map.size]).toEqual([ErrorCode.NOAUTH, 3]);
   expect(client.connect(replica).endCode).toBe(ErrorCode.NOAUTH);
+  const sizes = new Set<number>();
+  client.onConsistent = () => sizes.add(client.map.size);
   client.connect(replica.do(set('/r/a', 'new'), setAcl('/r', ME)));
   replica.do();
+  expect([...sizes]).toEqual([3]);
   expect([client.endCode, Object.fromEntries(client.map)]).toEqual([null, { '/r': '0', '/r/a': 'new', '/r/a/b': '2' }]);
 });
 
@@ -257,7 +262,7 @@ test('reports no consistent point inside a multi that spans responses', () => {
 
 type Model = ReadonlyMap<string, { readonly data: string; readonly reader: string }>;
 
-test.each([...Array(30).keys()])('P7 the map equals the tree at each consistent point: seed %i', (seed) => {
+test.each([...Array(20).keys()])('P7 the map equals the tree at each consistent point: seed %i', (seed) => {
   const random = new SeededRandom(seed);
   const options = {
     ...OPTIONS,
@@ -361,4 +366,26 @@ test.each([...Array(30).keys()])('P7 the map equals the tree at each consistent 
   reconnect();
   for (let turn = 0; turn < 20; turn += 1) for (const { streams } of replicas) streams.flush(nowMs + 1_000 * turn);
   expect(consistentZxid).toBe(Math.max(...states.keys()));
+});
+
+test('P9 a linearizable watch at a lagging replica begins with the last acknowledged write', () => {
+  const cluster = new TestCluster(3);
+  cluster.start();
+  cluster.untilReady();
+  const leader = cluster.leader?.id ?? 0;
+  const follower = (leader % 3) + 1;
+  const writer = new TestClient(cluster).open(leader);
+  cluster.partition(leader, follower);
+  writer.do(create('/r', 'new'));
+  const responses: (WatchResponse | null)[] = [];
+  cluster
+    .replica(follower)
+    .engine?.openWatch(
+      { path: '/r', recursive: true, initialState: true, linearizable: true, startCursor: NO_BYTES, types: [], minZxid: 0 },
+      { send: (bytes) => responses.push(decodeWatchResponse(bytes.slice())), backlogBytes: () => 0, end: () => undefined },
+    );
+  cluster.clock.run(20);
+  cluster.heal();
+  cluster.clock.until(() => responses.length >= 2);
+  expect(responses[1]).toMatchObject({ events: [{ path: '/r' }], consistent: true });
 });

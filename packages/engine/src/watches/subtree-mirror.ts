@@ -86,7 +86,7 @@ export class SubtreeMirror {
     at.ordinal = cursor.ordinal;
     at.position = tree.history.positionAfter(cursor.zxid, cursor.ordinal);
     this.listings = [...cursor.listings];
-    this.newestZxid = Math.max(cursor.newestZxid, call.minZxid);
+    this.newestZxid = Math.max(cursor.newestZxid, call.linearizable === true ? tree.appliedZxid : call.minZxid);
   }
 
   /** True if `advance` must be called even if the history has no new records. */
@@ -190,11 +190,15 @@ export class SubtreeMirror {
     const { tree, reader } = this;
     const { change } = record;
     const { path, kind, zxid } = change;
-    if (path === this.call.path) this.isRefused ||= !this.mayReadRoot();
+    const isReadable = tree.mayRead(change.acl, reader);
+    if (path === this.call.path) {
+      this.isRefused ||= !this.mayReadRoot();
+      // No state with an unreadable root is reported as consistent, not even a past one.
+      if (!isReadable) this.newestZxid = tree.appliedZxid;
+    }
     if (!isVisible(tree, reader, path, kind !== 'aclChanged')) return;
     const wasListed = this.wasListed(change);
     if (wasListed === false) return;
-    const isReadable = tree.mayRead(change.acl, reader);
     if (kind === 'aclChanged') {
       const wasReadable = tree.accessChanges.couldRead(zxid, this.principal);
       if (wasReadable === isReadable) return;

@@ -174,6 +174,7 @@ export class WatchStreams {
       if (
         requiredZxid <= this.context.tree.appliedZxid &&
         knowsSession &&
+        call.linearizable !== true &&
         (this.context.lease.allowsLocalReads() ? isSeen : allowReadOnly)
       ) {
         this.start(stream, nowMs);
@@ -390,7 +391,9 @@ export class WatchStreams {
 
   /** Handles a stream that could not start because this replica did not reach the required zxid in time. */
   private onStartTimeout(stream: Stream, nowMs: number): void {
-    if (stream.call.allowReadOnly === true && requiredZxidOf(stream.call) <= this.context.tree.appliedZxid) this.start(stream, nowMs);
+    const { call } = stream;
+    if (call.allowReadOnly === true && call.linearizable !== true && requiredZxidOf(call) <= this.context.tree.appliedZxid)
+      this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 

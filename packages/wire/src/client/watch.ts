@@ -86,6 +86,8 @@ export interface WatchRequest {
   readonly maxDepth?: number;
   /** If true, the watch is allowed even on a replica that has no leader or has not caught up since the replica started. */
   readonly allowReadOnly?: boolean;
+  /** Start at a state that includes every acknowledged write. Only decoded, never encoded. */
+  readonly linearizable?: boolean;
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
   readonly minZxid: number;

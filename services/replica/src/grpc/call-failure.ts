@@ -40,6 +40,8 @@ export interface FailureDetails {
   readonly zxid?: number;
   /** For THROTTLEDOP: how long the caller should wait before retrying. Absent or 0 for the default. */
   readonly retryAfterMs?: number | undefined;
+  /** True if the call is a stream that has sent a response. Its credential was then valid, and may only need to be renewed. */
+  readonly hasBegun?: boolean;
   /** For WRONGCLUSTER: the ID of this replica's cluster. */
   readonly clusterId?: string;
   /** For a failed multi: the zero-based index of the failing operation, and the encoded MultiResponse. */
@@ -47,9 +49,10 @@ export interface FailureDetails {
 }
 
 /** The only place that decides whether the caller of an RPC should retry. */
-export function verdictOf(code: number, cause?: ErrorCause, suggestedMs = 0): ErrorVerdict {
+export function verdictOf(code: number, cause?: ErrorCause, suggestedMs = 0, hasBegun = false): ErrorVerdict {
   const delayMs = code === ErrorCode.THROTTLEDOP ? Math.ceil(suggestedMs) || THROTTLED_DELAY_MS : FAILOVER_DELAY_MS;
-  return { name: errorName(code), ...(cause && { cause }), ...(isTransient(code) && !isFinalCause(cause) && { retryAfterMs: delayMs }) };
+  const isRetryable = (isTransient(code) && !isFinalCause(cause)) || (code === ErrorCode.AUTHFAILED && hasBegun);
+  return { name: errorName(code), ...(cause && { cause }), ...(isRetryable && { retryAfterMs: delayMs }) };
 }
 
 /** The error codes of the failures that the gRPC or Connect layer detects. */
@@ -77,7 +80,7 @@ export function errorTrailers({ code, verdict = verdictOf(codeByStatus[code] ?? 
  */
 export function callFailure(facts: FailureDetails): CallFailure {
   const { zxid = 0, cause = causeOf(facts.message) } = facts;
-  const verdict = verdictOf(facts.code, cause, facts.retryAfterMs);
+  const verdict = verdictOf(facts.code, cause, facts.retryAfterMs, facts.hasBegun);
   const code = grpcStatusOf(facts.code);
   const { name, retryAfterMs = 0 } = verdict;
   const path = truncate(facts.path ?? '');

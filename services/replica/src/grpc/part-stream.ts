@@ -11,6 +11,7 @@ const endGraceMs = 5_000;
 export class PartStream implements PartSink {
   private readonly backlog: WriteBacklog;
   private readonly source: { cancel(): void };
+  private hasBegun = false;
   private hasEnded = false;
   private timer: NodeJS.Timeout | null = null;
 
@@ -26,6 +27,7 @@ export class PartStream implements PartSink {
   }
 
   send(part: Uint8Array): void {
+    this.hasBegun = true;
     if (!this.hasEnded) this.backlog.write(part);
   }
 
@@ -43,7 +45,7 @@ export class PartStream implements PartSink {
     }
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
     this.timer.unref();
-    this.call.fail(callFailure({ code, message, path: this.path, retryAfterMs, cause }));
+    this.call.fail(callFailure({ code, message, path: this.path, hasBegun: this.hasBegun, retryAfterMs, cause }));
   }
 
   onClose(): void {

@@ -30,6 +30,7 @@ class WatchStream implements WatchSink {
   private readonly announcer: ClusterIdAnnouncer;
   private readonly watch: { cancel(): void };
   private readonly path: string;
+  private hasBegun = false;
   private ended = false;
   private timer: NodeJS.Timeout | null = null;
 
@@ -56,6 +57,7 @@ class WatchStream implements WatchSink {
         bookmarkIntervalMs: request.bookmarkIntervalMs ?? 0,
         initialState: request.initialState ?? false,
         maxDepth: request.maxDepth ?? 0,
+        linearizable: request.linearizable ?? false,
         allowReadOnly: request.allowReadOnly ?? false,
         sessionId: request.sessionId,
         sessionSecret: request.sessionSecret,
@@ -67,6 +69,7 @@ class WatchStream implements WatchSink {
   }
 
   send(response: Uint8Array): void {
+    this.hasBegun = true;
     if (!this.ended) this.backlog.write(this.announcer.stamp(response));
   }
 
@@ -79,7 +82,7 @@ class WatchStream implements WatchSink {
     this.ended = true;
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
     this.timer.unref();
-    this.call.fail(endStatus(code, message, this.path, waitMs));
+    this.call.fail(endStatus(code, message, this.path, waitMs, this.hasBegun));
   }
 
   onClose(): void {
@@ -92,8 +95,8 @@ class WatchStream implements WatchSink {
   }
 }
 
-function endStatus(code: number, message: string, path: string, waitMs: number): CallFailure {
+function endStatus(code: number, message: string, path: string, waitMs: number, hasBegun = false): CallFailure {
   // A shutdown is not a watch error. UNAVAILABLE makes the client resume from its cursor on another replica.
   if (code === ErrorCode.OK) return { code: GrpcStatus.UNAVAILABLE, details: message === '' ? 'this replica is shutting down' : message };
-  return callFailure({ code, message, path, retryAfterMs: waitMs });
+  return callFailure({ code, message, path, retryAfterMs: waitMs, hasBegun });
 }

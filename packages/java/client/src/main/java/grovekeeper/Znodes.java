@@ -98,21 +98,11 @@ public sealed class Znodes permits GroveClient {
 
     /** Returns the readable znodes of a subtree, or none if its root is missing. A large subtree is not read atomically. */
     public Subtree subtree(String path) throws InterruptedException {
-        return subtree(path, 0, false, deadline());
-    }
-
-    /** If {@code needsRoot} is true, a root that is visible but unreadable is an error too. */
-    Subtree subtree(String path, int depth, boolean needsRoot, Deadline deadline) throws InterruptedException {
-        var request = GetSubtreeRequest.newBuilder().setPath(absolute(path)).setMaxDepth(depth);
+        Deadline deadline = deadline();
+        var request = GetSubtreeRequest.newBuilder().setPath(absolute(path));
         List<Node> nodes = new ArrayList<>();
         while (true) {
             var page = read(getGetSubtreeMethod(), request.build(), deadline);
-            if (needsRoot
-                    && page.getNodesList().stream()
-                            .anyMatch(node ->
-                                    node.getUnreadable() && node.getPath().equals(request.getPath()))) {
-                throw GroveException.of(Code.NOAUTH, path, "");
-            }
             page.getNodesList().stream()
                     .filter(node -> !node.getUnreadable())
                     .forEach(node ->

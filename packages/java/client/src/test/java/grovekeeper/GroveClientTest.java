@@ -173,6 +173,26 @@ class GroveClientTest {
     }
 
     @Test
+    void aCacheLosesARevokedSubtreeAndGainsAGrantedOne() throws Exception {
+        var events = new LinkedBlockingQueue<String>();
+        try (var grove = connect()) {
+            grove.create("/access/a/b", bytes("1"), CreateOption.PARENTS);
+            grove.create("/access/ab", bytes("2"));
+            Cache cache = grove.cache("/access", (path, node) -> events.add((node.isPresent() ? "+" : "-") + path));
+            grove.setAcl("/access/a", List.of(new Acl("world:anyone", Acl.ALL & ~Acl.READ)), Znodes.ANY_VERSION);
+            assertEquals("-/access/a/b", events.poll(20, SECONDS));
+            assertEquals("-/access/a", events.poll(20, SECONDS));
+            assertEquals(
+                    List.of("/access", "/access/ab"),
+                    cache.nodes().stream().map(Node::path).toList());
+            grove.setAcl("/access/a", List.of(new Acl("world:anyone", Acl.ALL)), Znodes.ANY_VERSION);
+            assertEquals("+/access/a", events.poll(20, SECONDS));
+            assertEquals("+/access/a/b", events.poll(20, SECONDS));
+            assertEquals(4, cache.nodes().size());
+        }
+    }
+
+    @Test
     void rejectsArgumentsThatTheProtocolWouldMisread() throws Exception {
         assertThrows(IllegalArgumentException.class, () -> CreateOption.acl(List.of()));
         try (var grove = connect()) {
