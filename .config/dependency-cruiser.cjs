@@ -185,12 +185,16 @@ module.exports = {
     },
     {
       name: 'console-imports',
-      comment: "The console's server is a proxy. It may import only the libraries that build its stubs, and types from other packages.",
+      comment: "The console's server is a proxy. It may import only the client, the wire package and the libraries that build its stubs.",
       severity: 'error',
       from: { path: sourceOf(['console']), pathNot: notTests },
       to: {
-        path: [sourceOf(everyPackage.filter((name) => name !== 'console')), 'node_modules/', '^packages/console/page/'],
-        pathNot: 'node_modules/(@grpc/proto-loader|protobufjs)/',
+        path: [
+          sourceOf(everyPackage.filter((name) => !['console', 'client', 'wire'].includes(name))),
+          'node_modules/',
+          '^packages/console/page/',
+        ],
+        pathNot: 'node_modules/(@grpc|protobufjs)/',
         dependencyTypesNot: ['type-only'],
       },
     },

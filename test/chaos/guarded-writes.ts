@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GroveError, watchStream } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
-import { unaryCall } from '@grove/client/dist/unary';
+import { unaryCall } from '../cluster/unary-call';
 import { HoldLostError, connectRecipes, type Recipes } from '@grove/recipes';
 import type { SeededRandom } from '@grove/test-kit';
 import { decodeHoldResponse, decodeUnaryResponse, encodeHoldRequest, encodeUnaryRequest, type HoldResponse } from '@grove/wire';

@@ -1,6 +1,6 @@
 import { newUser, terminateSession } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
-import { unaryCall } from '@grove/client/dist/unary';
+import { unaryCall } from '../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
 import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
 import { superuser } from '../cluster/superuser';

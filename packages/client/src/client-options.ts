@@ -9,8 +9,11 @@ import type { TlsOptions } from './tls';
 
 /** Options for {@link connect}. */
 export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'>> {
-  /** The `host:port` addresses of one or more replicas. */
-  readonly endpoints: Endpoints;
+  /**
+   * The `host:port` addresses of one or more replicas. If omitted, the `GROVE_*` environment variables provide the endpoints (default: the
+   * local cluster), and any missing `chroot`, `clusterId`, `clientName`, `tls` and `auth`. Otherwise, the variables are ignored.
+   */
+  readonly endpoints?: Endpoints;
   /**
    * The name that `grove sessions`, `grove holders`, `grove top` and the console show for this client. It is not an identity, and only its
    * first 128 characters are sent. Default: the host, program and process ID, such as `web-1/server.js[4711]`.

@@ -36,7 +36,7 @@ import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Sub
 import { GroveError } from './session';
 import type { RequestCallback, SessionCore, SessionState, StateListener, WatchListener } from './session';
 import { SessionAuth } from './session-auth';
-import { ANSWER_MS } from './unary';
+import { ANSWER_MS } from './admin-call';
 import { update } from './update';
 import type { Updater } from './update';
 import { watchStream } from './watch-stream';

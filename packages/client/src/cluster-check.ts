@@ -8,7 +8,7 @@ import { unaryTypes } from './option-types';
 import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
-import type { UnaryOptions } from './unary';
+import type { UnaryOptions } from './admin-call';
 
 /** Once one replica has responded, the others get `WAIT_FACTOR` times as long as it took, within these bounds. */
 const WAIT_MS_MIN = 250;

@@ -7,9 +7,11 @@ import { checkEndpoints, waitAfter } from './cluster-check';
 import { watchForMistakes } from './endpoint-mistakes';
 import type { Target } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
+import type { Endpoints } from './endpoints';
+import { withEnvironment } from './environment';
 import { isKnownSupported } from './feature-level';
 import { GrpcTransport } from './grpc-transport';
-import { confirmLevelAt } from './membership';
+import { atAnyReplica, confirmLevel } from './membership';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
@@ -24,10 +26,14 @@ const CLEANUP_MS = 1_000;
  * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or at once if the port or the TLS
  * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected. UNIMPLEMENTED if the cluster is below feature level 7.
  * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
- * @throws TypeError if an option or endpoint is malformed.
+ * @throws TypeError if an option, an endpoint or an environment variable is malformed.
  */
-export async function connect(options: ConnectOptions): Promise<GroveClient> {
+export async function connect(options: ConnectOptions = {}): Promise<GroveClient> {
   checkOptions(options, connectTypes);
+  return open(withEnvironment(options));
+}
+
+async function open(options: ConnectOptions & { readonly endpoints: Endpoints }): Promise<GroveClient> {
   const skipsOtherClusters = options.skipOtherClusters ?? false;
   if (skipsOtherClusters && typeof options.clusterId !== 'string') throw new TypeError('skipOtherClusters requires clusterId; set both');
   const { endpoints, chroot } = splitEndpoints(options.endpoints, options.chroot);
@@ -114,7 +120,11 @@ async function checkLevel({ cluster, endpoint }: SessionCore, { endpoints, crede
   if (!isKnown() && endpoint !== null) await checkEndpoints([endpoint], credentials, cluster, (untilMs - performance.now()) / 2);
   if (isKnown()) return;
   const options = { ...(credentials && { credentials }), ...(cluster && { clusterId: cluster.clusterId }) };
-  await confirmLevelAt([...new Set([endpoint ?? [], endpoints].flat())], options, Date.now() + untilMs - performance.now());
+  await atAnyReplica(
+    [...new Set([endpoint ?? [], endpoints].flat())],
+    { ...options, timeoutMs: untilMs - performance.now() },
+    confirmLevel,
+  );
 }
 
 /** Waits for a check of the cluster, and closes the session if the check fails. Rejects immediately if the session ends first. */

@@ -1,10 +1,12 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { decodeServerInfo } from '@grove/wire';
+import type { ServerInfo } from '@grove/wire';
 import { recordLevel } from './feature-level';
 import { methods, openChannel } from './grpc-channel';
 import { SessionStream, hostAndPort } from './session-stream';
+import { callUnary } from './stub-calls';
+import { stubOf } from './stubs';
 import { tlsSettingsOf } from './tls';
-import { unaryCall } from './unary';
 
 /** The replica's cluster ID, which is empty while it is starting, or the reason why the call failed. */
 export type Greeting = { readonly clusterId: string } | { readonly failure: string };
@@ -15,8 +17,7 @@ export const GREETING_MS_MAX = 10_000;
 
 /** Calls GetServerInfo on a new connection. The caller must limit the wait, and then run the cleanup that this adds to `cleanups`. */
 export function greet(endpoint: string, credentials: ChannelCredentials | undefined, cleanups: (() => void)[]): Promise<Greeting> {
-  const decode = (response: Uint8Array): Greeting => {
-    const info = decodeServerInfo(response);
+  const greetingOf = (info: ServerInfo | null): Greeting => {
     recordLevel(endpoint, info);
     return { clusterId: info?.clusterId ?? '' };
   };
@@ -25,12 +26,12 @@ export function greet(endpoint: string, credentials: ChannelCredentials | undefi
   if (address === null || tls === null) {
     const channel = openChannel(endpoint, credentials);
     cleanups.push(() => channel.close());
-    return unaryCall(channel, endpoint, methods.serverInfo, NO_BYTES, decode, GREETING_MS_MAX).catch((error: unknown) => ({
-      failure: String(error),
-    }));
+    const info = callUnary({ channel, endpoint, cluster: null }, stubOf('GetServerInfo'), { fields: {} }, Date.now() + GREETING_MS_MAX);
+    return info.then(greetingOf, (error: unknown) => ({ failure: String(error) }));
   }
   return new Promise((resolve) => {
-    const events = { onFrame: (response: Uint8Array) => resolve(decode(response)), onClosed: (failure: string) => resolve({ failure }) };
+    const onFrame = (response: Uint8Array): void => resolve(greetingOf(decodeServerInfo(response)));
+    const events = { onFrame, onClosed: (failure: string) => resolve({ failure }) };
     const call = new SessionStream(endpoint, address, tls, events, [], methods.serverInfo);
     cleanups.push(() => call.close());
     call.send(NO_BYTES);

@@ -100,20 +100,7 @@ export const methods = {
   session: '/grove.v1.CoordinationService/Session',
   watch: '/grove.v1.CoordinationService/Watch',
   keepAlive: '/grove.v1.CoordinationService/KeepAlive',
-  closeSession: '/grove.v1.CoordinationService/CloseSession',
   serverInfo: '/grove.v1.CoordinationService/GetServerInfo',
-  status: '/grove.v1.MaintenanceService/Status',
-  initializeCluster: '/grove.v1.MaintenanceService/InitializeCluster',
-  listMembers: '/grove.v1.MaintenanceService/ListMembers',
-  changeMembers: '/grove.v1.MaintenanceService/ChangeMembers',
-  transferLeadership: '/grove.v1.MaintenanceService/TransferLeadership',
-  terminateSession: '/grove.v1.MaintenanceService/TerminateSession',
-  importState: '/grove.v1.MaintenanceService/ImportState',
-  saveSnapshot: '/grove.v1.MaintenanceService/SaveSnapshot',
-  listSessions: '/grove.v1.DiagnosticsService/ListSessions',
-  listTraffic: '/grove.v1.DiagnosticsService/ListTraffic',
-  examine: '/grove.v1.DiagnosticsService/Examine',
-  recordBackup: '/grove.v1.DiagnosticsService/RecordBackup',
 } as const;
 
 /** Extracts the underlying cause from a grpc-js connection error message. */
@@ -143,7 +130,8 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
   if (details?.clusterId !== undefined && target !== undefined && target.cluster !== null) {
     return new ClusterMismatchError(target.cluster, { endpoint: target.endpoint, clusterId: details.clusterId });
   }
-  const cause = error.metadata instanceof Metadata ? String(error.metadata.get(ErrorTrailer.cause)[0] ?? '') : '';
+  const trailer = (key: string): string => (error.metadata instanceof Metadata ? String(error.metadata.get(key)[0] ?? '') : '');
+  const cause = trailer(ErrorTrailer.cause);
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
     const reportedPath = target?.chroot ? (target.chroot.toClient(details.path) ?? '') : details.path;
@@ -158,7 +146,7 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
     case grpcStatus.UNIMPLEMENTED:
       return new GroveError(ErrorCode.UNIMPLEMENTED, path, error.details, 0, 0, cause);
     case grpcStatus.RESOURCE_EXHAUSTED:
-      return new GroveError(ErrorCode.THROTTLEDOP, path, error.details);
+      return new GroveError(errorCodeOf(trailer(ErrorTrailer.name)) ?? ErrorCode.THROTTLEDOP, path, error.details);
     default:
       return new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `${grpcStatus[error.code] ?? error.code} ${error.details}`);
   }

@@ -34,6 +34,16 @@ const consistency = oneOf('local', 'linearizable');
 
 const chroot: OptionType = { expected: 'a path, such as /app', accepts: (value) => typeof value === 'string' };
 const text: OptionType = { expected: 'a string', accepts: (value) => typeof value === 'string' };
+const auth: OptionType = {
+  expected: 'an array of { scheme, credential }',
+  accepts: (value) => {
+    for (const entry of Array.isArray(value) ? (value as unknown[]) : []) {
+      if (typeof entry !== 'object' || entry === null) return false;
+      checkOptions(entry, { scheme: text, credential: unchecked });
+    }
+    return list.accepts(value);
+  },
+};
 /** The options of every function that opens its own connection. */
 const connectionTypes = { clusterId, clientName: text, tls: unchecked, credentials: unchecked, signal };
 
@@ -55,7 +65,7 @@ export const connectTypes: TypesOf<ConnectOptions> = {
   skipOtherClusters: flag,
   sessionTimeoutMs: number,
   connectTimeoutMs: number,
-  auth: list,
+  auth,
   shuffleEndpoints: flag,
   allowReadOnly: flag,
   attemptTimeoutMs: number,
@@ -105,13 +115,13 @@ export const watchStreamTypes = {
   withPreviousData: flag,
   startCursor: bytes,
   minZxid: number,
-  auth: list,
+  auth,
   silenceMsMax: number,
   giveUpAfterMs: number,
 };
-export const unaryTypes = { ...connectionTypes, timeoutMs: number, auth: list };
+export const unaryTypes = { ...connectionTypes, timeoutMs: number, auth };
 export const terminateTypes = { ...unaryTypes, force: flag, noWait: flag };
-export const snapshotTypes = { ...connectionTypes, auth: list, silenceMsMax: number };
+export const snapshotTypes = { ...connectionTypes, auth, silenceMsMax: number };
 export const writeOnceTypes = {
   ...connectionTypes,
   chroot,
@@ -119,7 +129,7 @@ export const writeOnceTypes = {
   attemptTimeoutMs: number,
   requestId: bytes,
   session: unchecked,
-  identities: list,
+  identities: auth,
 };
 export const sessionsFilterTypes = { sessionId: number, owningBelow: text };
 export const membershipChangeTypes: TypesOf<MembershipChange> = {

@@ -1,15 +1,17 @@
-import type { ClientReadableStream, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, decodeSavedSnapshotPart, encodeSaveSnapshotRequest } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import type { SavedSnapshotHeader, SavedSnapshotPart } from '@grove/wire';
+import { onAbort } from './abort-listeners';
+import type { UnaryOptions } from './admin-call';
 import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
 import { credentialsWithin } from './credential-deadline';
-import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import { openChannel } from './grpc-channel';
 import { snapshotTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
+import { callStream } from './stub-calls';
+import { stubOf } from './stubs';
 import { channelCredentials } from './tls';
-import type { UnaryOptions } from './unary';
 
 /** Options for {@link saveSnapshot}. */
 export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
@@ -73,53 +75,26 @@ async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
 ): AsyncGenerator<SavedSnapshotPart, void, void> {
-  const target = { endpoint, cluster: pinnedCluster(connection.clusterId) };
-  const credentials = await credentialsWithin(auth, silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR, signal);
-  const channel = openChannel(endpoint, channelCredentials(connection));
-  const request = encodeSaveSnapshotRequest({
-    sessionId: 0,
-    sessionSecret: new Uint8Array(0),
-    linearizable: false,
-    minZxid: 0,
-    credentials,
-  });
-  const call: ClientReadableStream<Buffer> = channel.makeServerStreamRequest<Buffer, Buffer>(
-    methods.saveSnapshot,
-    identity,
-    identity,
-    asBuffer(request),
-    metadataFor(target),
-    {},
-  );
+  const cluster = pinnedCluster(connection.clusterId);
   let timeoutMs = silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR;
-  let isSilent = false;
-  const messages = call[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
-  const cancel = (): void => call.cancel();
-  signal?.addEventListener('abort', cancel);
+  const credentials = await credentialsWithin(auth, timeoutMs, signal);
+  const channel = openChannel(endpoint, channelCredentials(connection));
+  const stop = new AbortController();
+  const unsubscribe = signal && onAbort(signal, () => stop.abort(signal.reason));
+  const giveUp = (): void => stop.abort(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} sent nothing for ${timeoutMs / 1000} s`));
+  let timer = setTimeout(giveUp, timeoutMs);
   try {
-    for (;;) {
-      signal?.throwIfAborted();
-      // Apply the timeout only while waiting for the replica, so that a slow consumer does not trigger it.
-      const timer = setTimeout(() => {
-        isSilent = true;
-        call.cancel();
-      }, timeoutMs);
-      const message = await messages.next().finally(() => clearTimeout(timer));
-      if (message.done === true) return;
-      timeoutMs = silenceMsMax;
-      const part = decodeSavedSnapshotPart(message.value);
-      if (part === null) throw malformedSnapshotError(endpoint);
-      yield part;
-    }
-  } catch (error) {
     signal?.throwIfAborted();
-    if (isSilent) throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} sent nothing for ${timeoutMs / 1000} s`);
-    throw error instanceof GroveError ? error : toGroveError(error as ServiceError, '', target);
+    const request = { fields: {}, call: { credentials } };
+    for await (const part of callStream({ endpoint, cluster, channel, signal: stop.signal }, stubOf('SaveSnapshot'), request)) {
+      // The timer runs only while the replica is awaited, so that a slow consumer does not trigger it.
+      clearTimeout(timer);
+      yield part;
+      timer = setTimeout(giveUp, (timeoutMs = silenceMsMax));
+    }
   } finally {
-    signal?.removeEventListener('abort', cancel);
-    // Ignore the error that cancellation produces.
-    call.on('error', () => undefined);
-    call.cancel();
+    clearTimeout(timer);
+    unsubscribe?.();
     channel.close();
   }
 }

@@ -1,30 +1,24 @@
-import { status as grpcStatus } from '@grpc/grpc-js';
-import type { Client } from '@grpc/grpc-js';
 import { ErrorCode } from '@grove/wire';
-import { methods } from './grpc-channel';
-import type { CallTarget } from './grpc-channel';
 import { GroveError } from './session';
 import { SilenceTimer } from './silence-timer';
 import type { SocketMeter } from './socket-meter';
-import { exchange } from './unary';
+import { callUnary } from './stub-calls';
+import type { Replica } from './stub-calls';
+import { stubOf } from './stubs';
 
 const PROBE_AFTER_MS = 500;
 const SILENCE_MS = 2_500;
 
-export interface MeteredReplica extends CallTarget {
-  readonly channel: Client;
+export interface MeteredReplica extends Replica {
   readonly meter: SocketMeter;
 }
 
 /** Makes a running replica send something. Calls `onResponse` unless the probe times out. */
 export function probe(replica: MeteredReplica, timeoutMs: number, onResponse = (): void => undefined): void {
-  exchange(replica, methods.serverInfo, new Uint8Array(0), Date.now() + timeoutMs, undefined).then(
-    (response) => {
-      // Other errors count as responses, because a replica that shuts down gracefully refuses new calls but can finish running ones.
-      if (Buffer.isBuffer(response) || response.code !== grpcStatus.DEADLINE_EXCEEDED) onResponse();
-    },
-    () => undefined,
-  );
+  const { channel, endpoint, cluster, clientName } = replica;
+  const info = callUnary({ channel, endpoint, cluster, clientName }, stubOf('GetServerInfo'), { fields: {} }, Date.now() + timeoutMs);
+  // Other errors count as responses, because a replica that shuts down gracefully refuses new calls but can finish running ones.
+  info.then(onResponse, (error: unknown) => error instanceof GroveError && error.code !== ErrorCode.OPERATIONTIMEOUT && onResponse());
 }
 
 /**

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, decodeTerminateSessionResponse, encodeTerminateSessionRequest } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import { checkOptions } from './argument-checks';
-import { authenticatedCall } from './authenticated-call';
-import { methods } from './grpc-channel';
-import type { MembershipOptions } from './membership';
+import { adminCall } from './admin-call';
+import type { MembershipOptions } from './admin-call';
 import { terminateTypes } from './option-types';
 import { GroveError } from './session';
 
@@ -35,14 +34,7 @@ export async function terminateSession(
   checkOptions(options, terminateTypes);
   const { force = false, noWait = false, ...callOptions } = options;
   const terminate = (): Promise<{ readonly waitMs: number }> =>
-    authenticatedCall(
-      endpoint,
-      methods.terminateSession,
-      (call) => encodeTerminateSessionRequest({ sessionId, force, noWait: true }, call),
-      decodeTerminateSessionResponse,
-      callOptions,
-      true,
-    );
+    adminCall(endpoint, 'TerminateSession', { sessionId, force, noWait: true }, callOptions);
   const first = await terminate();
   if (first.waitMs === 0 || noWait) return first;
   try {

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { Client } from '@grpc/grpc-js';
-import { isTransient, ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
+import { ErrorCode, decodeUnaryResponse, encodeUnaryRequest, isTransient, rpcNameOf } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -11,9 +10,9 @@ import type { MultiPartInput, WithDataInput } from './data';
 import { findMistakes, isPeerPort } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
+import { finalErrors } from './failover';
 import { isKnownSupported, recordLevel } from './feature-level';
-import { asBuffer, connected, methods, openChannel, statusDetailsOf, toGroveError } from './grpc-channel';
-import type { CallTarget } from './grpc-channel';
+import { connected, openChannel } from './grpc-channel';
 import { confirmLevel } from './membership';
 import { multiOperation } from './operations';
 import { writeOnceTypes } from './option-types';
@@ -21,10 +20,12 @@ import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { unlessSilent } from './silence-probe';
 import { SocketMeter } from './socket-meter';
+import { callUnary } from './stub-calls';
+import type { Replica } from './stub-calls';
+import { encodedStub, stubOf } from './stubs';
 import { channelCredentials } from './tls';
 import { namingBadField } from './write-fields';
-import { exchange } from './unary';
-import type { UnaryOptions } from './unary';
+import type { UnaryOptions } from './admin-call';
 
 const REQUEST_ID_BYTES = 16;
 
@@ -123,7 +124,7 @@ export async function writeOnce(
       const endpoint = addresses[attempt % addresses.length];
       if (endpoint === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
       const meter = new SocketMeter();
-      const replica = { endpoint, cluster, chroot, clientName, channel: openChannel(endpoint, credentials, meter), meter };
+      const replica = { endpoint, cluster, chroot, clientName, path, signal, channel: openChannel(endpoint, credentials, meter), meter };
       let isConnected = false;
       const deadlineMs = Math.min(
         untilMs,
@@ -131,9 +132,9 @@ export async function writeOnce(
       );
       try {
         if (!isPrepared) {
-          if (!isKnownSupported(endpoint)) await unlessSilent(checkLevel(replica, deadlineMs, path, signal), replica, path);
-          const sync = asBuffer(encodeUnaryRequest({ type: 'sync', path: '/' }, call));
-          request = encode((await unlessSilent(send(replica, 'sync', sync, deadlineMs, path, signal), replica, path)).zxid);
+          if (!isKnownSupported(endpoint)) await unlessSilent(checkLevel(replica, deadlineMs), replica, path);
+          const sync = encodeUnaryRequest({ type: 'sync', path: '/' }, call);
+          request = encode((await unlessSilent(send(replica, 'sync', sync, deadlineMs), replica, path)).zxid);
           isPrepared = true;
         }
         // If the connection fails, so does the call below, with the cause in its message.
@@ -145,7 +146,7 @@ export async function writeOnce(
         isConnected = await unlessSilent(unlessAborted(signal, connecting), replica, path);
         signal?.throwIfAborted();
         isInFlight = true;
-        return await unlessSilent(send(replica, operation.type, asBuffer(request), deadlineMs, path, signal), replica, path);
+        return await unlessSilent(send(replica, operation.type, request, deadlineMs), replica, path);
       } catch (error) {
         if (!(error instanceof GroveError)) throw error;
         if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);
@@ -186,34 +187,13 @@ function unknownOutcome(path: string, cause: GroveError): GroveError {
   return Object.assign(new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, message), { cause });
 }
 
-/** The errors that must not be retried, although their codes normally are. */
-const finalErrors = new WeakSet<GroveError>();
-
-type Replica = CallTarget & { readonly channel: Client };
-
-async function checkLevel(replica: Replica, deadlineMs: number, path: string, signal: AbortSignal | undefined): Promise<void> {
-  const response = await exchange(replica, methods.serverInfo, new Uint8Array(0), deadlineMs, signal);
-  if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
-  recordLevel(replica.endpoint, decodeServerInfo(response));
-  if (!isKnownSupported(replica.endpoint)) await confirmLevel({ ...replica, signal }, deadlineMs);
+async function checkLevel(replica: Replica, deadlineMs: number): Promise<void> {
+  recordLevel(replica.endpoint, await callUnary(replica, stubOf('GetServerInfo'), { fields: {} }, deadlineMs));
+  if (!isKnownSupported(replica.endpoint)) await confirmLevel(replica, deadlineMs);
 }
 
-async function send(
-  replica: Replica,
-  kind: UnaryKind,
-  request: Buffer,
-  deadlineMs: number,
-  path: string,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
-  const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
-  const response = await exchange(replica, method, request, deadlineMs, signal);
-  if (!Buffer.isBuffer(response)) {
-    const error = toGroveError(response, path, replica);
-    if (statusDetailsOf(response)?.retryable === false) finalErrors.add(error);
-    throw error;
-  }
-  const decoded = decodeUnaryResponse(kind, response);
-  if (decoded === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded');
-  return replica.chroot ? { ...decoded, result: replica.chroot.resultToClient(decoded.result) } : decoded;
+async function send(replica: Replica, kind: UnaryKind, request: Uint8Array, deadlineMs: number): ReturnType<typeof writeOnce> {
+  const stub = encodedStub('grove.v1.CoordinationService', rpcNameOf(kind), (bytes) => decodeUnaryResponse(kind, bytes));
+  const response = await callUnary(replica, stub, request, deadlineMs);
+  return replica.chroot ? { ...response, result: replica.chroot.resultToClient(response.result) } : response;
 }

@@ -27,7 +27,7 @@ import { SilenceTimer } from './silence-timer';
 import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
-import { serverInfo } from './unary';
+import { serverInfo } from './replica-calls';
 
 /** Half of the 3 s of P13, because a replica can be behind for 1.45 s before it freezes. Replicas send at most two heartbeats per second. */
 const SILENCE_MS_MAX = 1_500;

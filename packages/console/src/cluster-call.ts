@@ -1,4 +1,10 @@
-import type { IncomingMessage } from 'node:http';
+import { randomBytes } from 'node:crypto';
+import { stubIn } from '@grove/client/dist/stub-calls';
+import type { Stub } from '@grove/client/dist/stub-calls';
+import { stubOf } from '@grove/client/dist/stubs';
+import type { Method } from '@grove/client/dist/stubs';
+import { isWrite, rpcNameOf, unaryKinds } from '@grove/wire';
+import type { Credential } from '@grove/wire';
 
 /** An RPC from the page. */
 export interface ClusterCall {
@@ -10,24 +16,36 @@ export interface ClusterCall {
   readonly replica: number | null;
 }
 
-export interface ProxiedResponse {
-  readonly endpoint: string;
-  readonly status: number;
-  readonly type: string;
-  /** The complete response body or, for a streaming RPC, the open response stream. */
-  readonly content: Buffer | IncomingMessage;
+export interface PreparedCall {
+  readonly stub: Stub<unknown, unknown>;
+  /** Every attempt sends this request, so a write keeps its request ID. */
+  readonly request: unknown;
+  /** Undefined for a read. */
+  readonly change?: 'once' | 'idempotent' | undefined;
+  /** True if the messages have the form of proto3 JSON, instead of the types of `@grove/wire`. */
+  readonly isJson?: boolean;
 }
 
-/** Returns the body of a unary response, or an empty object if the body is not a JSON object. */
-export function jsonOf({ content }: ProxiedResponse): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = Buffer.isBuffer(content) ? JSON.parse(content.toString('utf8')) : null;
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    return {};
-  }
-}
+/** The RPCs that another replica can relay to a member. */
+export const relayedMethods: readonly string[] = ['Status', 'Examine', 'ListSessions', 'ListTraffic'] satisfies Method[];
+/** These RPCs use the stubs of the CLI, because the page evaluates their responses with the CLI's code. */
+const adminMethods = [...relayedMethods, 'ListMembers', 'TerminateSession'];
 
-export function jsonResponse(endpoint: string, status: number, body: unknown): ProxiedResponse {
-  return { endpoint, status, type: 'application/json', content: Buffer.from(JSON.stringify(body)) };
+const writesWithId = unaryKinds.filter(isWrite).map(rpcNameOf);
+const reads = [
+  ...unaryKinds.filter((kind) => !isWrite(kind)).map(rpcNameOf),
+  ...relayedMethods,
+  ...['ListMembers', 'GetServerInfo', 'Watch', 'FollowHolders', 'GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff'],
+];
+
+/** Finds the stub of a call, and adds the credentials to its request. A write also gets a request ID, unless it has one. */
+export async function prepare({ service, method, body }: ClusterCall, credentials: readonly Credential[]): Promise<PreparedCall> {
+  const isRead = reads.includes(method) || (method === 'Restore' && body['dryRun'] === true);
+  const change = isRead ? undefined : writesWithId.includes(method) ? 'idempotent' : 'once';
+  if (adminMethods.includes(method))
+    return { stub: stubOf(method as Method) as PreparedCall['stub'], request: { fields: body, call: { credentials } }, change };
+  // Loaded on first use, because `grove start` also runs a console, and parsing the .proto files is slow.
+  const { jsonStubs } = await import('./json-stubs.js');
+  const call = { ...(change === 'idempotent' && { requestId: randomBytes(16) }), ...(body['call'] as object | undefined), credentials };
+  return { stub: stubIn(jsonStubs, service, method), request: { ...body, call }, change, isJson: true };
 }

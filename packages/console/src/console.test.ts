@@ -1,24 +1,19 @@
 import { request } from 'node:http';
-import {
-  decodeListMembersRequest,
-  decodeListSessionsRequest,
-  encodeMembership,
-  encodeRelayResponse,
-  encodeStatusResponse,
-} from '@grove/wire';
+import { Metadata } from '@grpc/grpc-js';
+import { ErrorCode, ErrorTrailer, encodeMembership, encodeRelayResponse, encodeStatusResponse, messageCodec } from '@grove/wire';
 import type { ClusterMember, RelayResponse, ReplicaStatus } from '@grove/wire';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
-import { FakeReplica, json, proto, type RecordedRequest } from './replicas.testkit';
+import { FakeReplica, answers, disconnects, fails, type Reply, type Respond } from './replicas.testkit';
 
 /** Stub the web page's files, because esbuild builds them in a separate step. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
 
-const open: { stop(): Promise<void> }[] = [];
+const open: { stop(): Promise<void> | void }[] = [];
 afterEach(async () => {
   for (const each of open.splice(0)) await each.stop();
 });
 
-async function fakeReplica(respond: Parameters<typeof FakeReplica.start>[0]): Promise<FakeReplica> {
+async function fakeReplica(respond: Respond): Promise<FakeReplica> {
   const replica = await FakeReplica.start(respond);
   open.push(replica);
   return replica;
@@ -63,7 +58,8 @@ function send(port: number, method: string, path: string, headers: Readonly<Reco
   });
 }
 
-const value = (_: RecordedRequest, response: Parameters<typeof json>[0]): void => json(response, 200, { data: 'aGVsbG8=' });
+const value = answers({ data: 'aGVsbG8=' });
+const examination = messageCodec.encode('ExamineResponse', { status: { role: 'leader' }, clockMs: 7 });
 
 function membership(...members: readonly Partial<ClusterMember>[]): Uint8Array {
   const blank = { replica: 1, voter: true, peerAddress: '', clientAddress: '', incarnation: '' };
@@ -76,12 +72,12 @@ describe('request authentication', () => {
     const console = await consoleFor([replica]);
     expect(await post(console, getData, '{"path":"/a"}')).toEqual({
       status: 200,
-      text: '{"data":"aGVsbG8="}',
+      text: expect.stringContaining('"data":"aGVsbG8="') as string,
       replica: replica.endpoint,
     });
-    expect(replica.requests).toMatchObject([{ url: getData, body: { path: '/a' } }]);
+    expect(replica.requests).toMatchObject([{ method: 'GetData', body: { path: '/a' } }]);
     const headers = replica.requests[0]?.headers ?? {};
-    expect([headers.origin, headers.authorization, headers.cookie]).toEqual([undefined, undefined, undefined]);
+    expect([headers['origin'], headers['authorization'], headers['cookie']]).toEqual([undefined, undefined, undefined]);
   });
 
   test.each([
@@ -117,14 +113,15 @@ describe('request authentication', () => {
   });
 });
 
-describe('replica selection', () => {
-  const notReady = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
-    json(response, 503, { code: 'unavailable', message: 'CONNECTIONLOSS: no leader' });
+const notReady = fails(ErrorCode.CONNECTIONLOSS, 'no leader');
+const auth = [{ scheme: 'digest', credential: 'bob:secret' }];
+const credentials = [{ scheme: 'digest', credential: Buffer.from('bob:secret').toString('base64') }];
+const reasonOf = ({ text }: Got): string | undefined => /"message":"([A-Z]+)/.exec(text)?.[1];
 
+describe('replica selection', () => {
   test('fails over from a replica that is down or not ready, and sends later calls to the new replica', async () => {
     const [down, waiting, good] = [await fakeReplica(value), await fakeReplica(notReady), await fakeReplica(value)];
-    await down.stop();
-    open.splice(open.indexOf(down), 1);
+    down.stop();
     const console = await consoleFor([down, waiting, good]);
     expect(await post(console, getData, '{}')).toMatchObject({ status: 200, replica: good.endpoint });
     expect(await post(console, getData, '{}')).toMatchObject({ status: 200, replica: good.endpoint });
@@ -132,8 +129,7 @@ describe('replica selection', () => {
   });
 
   test('retries a write with the same request ID if its response was lost', async () => {
-    const lost = await fakeReplica((_, response) => response.destroy());
-    const good = await fakeReplica(value);
+    const [lost, good] = [await fakeReplica(disconnects), await fakeReplica(answers({}))];
     const console = await consoleFor([lost, good]);
     expect(await post(console, '/grove.v1.CoordinationService/SetData', '{"path":"/a"}')).toMatchObject({ status: 200 });
     const ids = [lost, good].map(({ requests }) => (requests[0]?.body['call'] as { requestId: string }).requestId);
@@ -141,151 +137,181 @@ describe('replica selection', () => {
     expect(ids[1]).toBe(ids[0]);
   });
 
-  test('does not retry a non-idempotent call that may have been executed', async () => {
-    const lost = await fakeReplica((_, response) => response.destroy());
-    const other = await fakeReplica(value);
-    const console = await consoleFor([lost, other]);
-    expect(await post(console, '/grove.v1.MaintenanceService/TransferLeadership', '{}')).toMatchObject({
-      status: 500,
-      text: expect.stringContaining('OUTCOMEUNKNOWN') as string,
-    });
+  test('repeats a non-idempotent call only if it was not sent', async () => {
+    const [down, lost, other] = [await fakeReplica(value), await fakeReplica(disconnects), await fakeReplica(value)];
+    down.stop();
+    const console = await consoleFor([down, lost, other]);
+    expect(reasonOf(await post(console, '/grove.v1.MaintenanceService/TransferLeadership', '{}'))).toBe('OUTCOMEUNKNOWN');
+    expect([lost.requests.length, other.requests.length]).toEqual([1, 0]);
+  });
+
+  test('does not repeat a write if the replica forbids it', async () => {
+    const metadata = new Metadata();
+    metadata.set(ErrorTrailer.name, 'OUTCOMEUNKNOWN');
+    const [final, other] = [await fakeReplica((reply) => void reply.emit('error', { code: 2, metadata })), await fakeReplica(value)];
+    expect(reasonOf(await post(await consoleFor([final, other]), '/grove.v1.CoordinationService/SetData', '{}'))).toBe('OUTCOMEUNKNOWN');
     expect(other.requests).toEqual([]);
   });
 
   test('reports OUTCOMEUNKNOWN if any replica may have accepted the write', async () => {
-    const unknown = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
-      json(response, 500, { code: 'unknown', message: 'OUTCOMEUNKNOWN: no leader answered in time' });
-    const lostAtFirst = (): Parameters<typeof FakeReplica.start>[0] => {
+    const lostAtFirst = (): Respond => {
       let requestCount = 0;
-      return (question, response) => {
-        requestCount += 1;
-        if (requestCount === 1) response.destroy();
-        else notReady(question, response);
-      };
+      return (reply, received) => ((requestCount += 1) === 1 ? disconnects : notReady)(reply, received);
     };
-    const outcomeOf = async (method: string, respond: Parameters<typeof FakeReplica.start>[0]): Promise<string> =>
-      (await post(await consoleFor([await fakeReplica(respond)]), `/grove.v1.CoordinationService/${method}`, '{}')).text;
-    const texts = await Promise.all([
+    const outcomeOf = async (method: string, respond: Respond): Promise<string | undefined> =>
+      reasonOf(await post(await consoleFor([await fakeReplica(respond)]), `/grove.v1.CoordinationService/${method}`, '{}'));
+    const reasons = await Promise.all([
       outcomeOf('SetData', lostAtFirst()),
-      outcomeOf('SetData', unknown),
-      outcomeOf('SetData', (_, response) => json(response, 504, { code: 'deadline_exceeded', message: 'OPERATIONTIMEOUT' })),
+      outcomeOf('SetData', fails(ErrorCode.OUTCOMEUNKNOWN)),
+      outcomeOf('SetData', fails(ErrorCode.OPERATIONTIMEOUT)),
       outcomeOf('SetData', notReady),
       outcomeOf('GetData', lostAtFirst()),
     ]);
-    expect(texts.map((text) => /[A-Z]{6,}/.exec(text)?.[0])).toEqual([
-      'OUTCOMEUNKNOWN',
-      'OUTCOMEUNKNOWN',
-      'OUTCOMEUNKNOWN',
-      'CONNECTIONLOSS',
-      'CONNECTIONLOSS',
-    ]);
+    expect(reasons).toEqual(['OUTCOMEUNKNOWN', 'OUTCOMEUNKNOWN', 'OUTCOMEUNKNOWN', 'CONNECTIONLOSS', 'CONNECTIONLOSS']);
   }, 20_000);
 
   test.each([
-    ['its own cluster', 'one', 200, ['ListMembers', 'Examine']],
-    ['another cluster', 'foreign', 502, ['ListMembers']],
-  ])('if the endpoint cannot relay, checks an advertised address that leads to %s', async (_, incarnation, status, calls) => {
-    const second = await fakeReplica(({ url }, response) =>
-      proto(response, url === examine ? new Uint8Array(0) : membership({ incarnation })),
+    ['its own cluster', 'one', undefined, ['ListMembers', 'Examine']],
+    ['another cluster', 'foreign', 'UNIMPLEMENTED', ['ListMembers']],
+  ])('if the endpoint cannot relay, checks an advertised address that leads to %s', async (_, incarnation, reason, calls) => {
+    const second = await fakeReplica((reply, received) =>
+      answers(received.method === 'Examine' ? examination : membership({ incarnation }))(reply, received),
     );
     const members = membership({ incarnation: 'one' }, { replica: 2, clientAddress: second.endpoint });
-    const first = await fakeReplica(({ url }, response) =>
-      url.endsWith('/Relay') ? json(response, 501, { code: 'unimplemented' }) : proto(response, members),
+    const first = await fakeReplica((reply, received) =>
+      (received.method === 'Relay' ? fails(ErrorCode.UNIMPLEMENTED) : answers(members))(reply, received),
     );
-    const console = await consoleFor([first], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
-    expect(await post(console, `/replica/2${examine}`, '{}')).toMatchObject({ status, replica: second.endpoint });
-    expect(second.requests.map(({ url }) => url.split('/').at(-1))).toEqual(calls);
-    expect(decodeListMembersRequest(second.requests[0]?.bytes ?? Buffer.of())).toMatchObject({ allowReadOnly: true, credentials: [] });
-    expect(await post(console, `/replica/3${examine}`, '{}')).toMatchObject({
-      status: 503,
-      text: expect.stringContaining('no replica 3') as string,
-    });
+    const console = await consoleFor([first], { auth });
+    expect(reasonOf(await post(console, `/replica/2${examine}`, '{}'))).toBe(reason);
+    expect(second.requests.map(({ method }) => method)).toEqual(calls);
+    expect(second.requests[0]?.body).toMatchObject({ call: { allowReadOnly: true, credentials: [] } });
+    expect((await post(console, `/replica/3${examine}`, '{}')).text).toContain('no replica 3');
   });
 
-  test.each<[string, RelayResponse, number, string]>([
-    ['response', { method: 'Examine', response: Uint8Array.of(0x18, 7) }, 200, '"clockMs":7'],
-    ['absence', { failure: { kind: 'unreachable', reason: 'why' } }, 503, 'CONNECTIONLOSS: why'],
-    ['timeout', { failure: { kind: 'timeout', reason: 'why' } }, 504, 'OPERATIONTIMEOUT: why'],
-    ['old version', { failure: { kind: 'unsupported', reason: 'why' } }, 502, 'NOTRELAYED: why'],
-  ])("reports a member's %s as the relay saw it", async (_, outcome, status, text) => {
-    const unreachable = await fakeReplica((__, response) => response.destroy());
+  test.each<[string, RelayResponse, string]>([
+    ['response', { method: 'Examine', response: examination }, '"clockMs":7'],
+    ['absence', { failure: { kind: 'unreachable', reason: 'why' } }, 'CONNECTIONLOSS: why'],
+    ['timeout', { failure: { kind: 'timeout', reason: 'why' } }, 'OPERATIONTIMEOUT: why'],
+    ['old version', { failure: { kind: 'unsupported', reason: 'why' } }, 'UNIMPLEMENTED: why'],
+  ])("reports a member's %s as the relay saw it", async (_, outcome, text) => {
+    const unreachable = await fakeReplica(disconnects);
     const members = membership({}, { replica: 2, clientAddress: unreachable.endpoint });
-    const relay = await fakeReplica(({ url }, response) =>
-      proto(response, url.endsWith('/Relay') ? encodeRelayResponse(outcome) : members),
+    const relay = await fakeReplica((reply, received) =>
+      answers(received.method === 'Relay' ? encodeRelayResponse(outcome) : members)(reply, received),
     );
-    expect(await post(await consoleFor([relay]), `/replica/2${examine}`, '{}')).toMatchObject({
-      status,
-      text: expect.stringContaining(text) as string,
-    });
-  });
-
-  test('fails over from a replica whose response cannot be decoded', async () => {
-    const truncated = await fakeReplica((_, response) => proto(response, membership({}).subarray(0, 3)));
-    const good = await fakeReplica((_, response) => proto(response, membership({})));
-    const console = await consoleFor([truncated, good]);
-    expect(await post(console, '/grove.v1.MaintenanceService/ListMembers', '{}')).toMatchObject({ status: 200, replica: good.endpoint });
+    expect((await post(await consoleFor([relay]), `/replica/2${examine}`, '{}')).text).toContain(text);
   });
 
   test('pins the first cluster ID that a replica reports, even if the cluster had none at first', async () => {
-    const ids = ['', 'first', 'second'];
-    const replica = await fakeReplica((_, response) =>
-      proto(response, encodeStatusResponse({ role: 'leader', clusterId: ids.shift() } as ReplicaStatus)),
+    const [first, second] = ['0f8fad5b-d9cb-469f-a165-70867728950e', '1f8fad5b-d9cb-469f-a165-70867728950e'];
+    const ids = ['', first, second];
+    const replica = await fakeReplica((reply, received) =>
+      answers(encodeStatusResponse({ role: 'leader', clusterId: ids.shift() } as ReplicaStatus))(reply, received),
     );
     const console = await consoleFor([replica]);
     for (let call = 0; call < 4; call += 1) await post(console, '/grove.v1.MaintenanceService/Status', '{}');
-    expect(replica.requests.map(({ headers }) => headers['grove-cluster-id'])).toEqual([undefined, undefined, 'first', 'first']);
+    expect(replica.requests.map(({ headers }) => headers['grove-cluster-id'])).toEqual([undefined, undefined, first, first]);
   });
 });
 
-test('adds the command-line credentials to every call that accepts them', async () => {
+test('adds the command-line credentials to the call options of the page', async () => {
   const replica = await fakeReplica(value);
-  const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
-  await post(console, getData, '{"path":"/a","call":{"minZxid":"7"}}');
-  await post(console, '/grove.v1.CoordinationService/GetServerInfo', '{}');
-  const credentials = [{ scheme: 'digest', credential: Buffer.from('bob:secret').toString('base64') }];
-  expect(replica.requests.map(({ body }) => body)).toEqual([{ path: '/a', call: { minZxid: '7', credentials } }, {}]);
+  await post(await consoleFor([replica], { auth }), getData, '{"path":"/a","call":{"minZxid":"7"}}');
+  expect(replica.requests).toMatchObject([{ body: { path: '/a', call: { minZxid: '7', credentials } } }]);
 });
 
-test('sends an administrative call as protobuf, with the credentials', async () => {
-  const replica = await fakeReplica((_, response) => proto(response, new Uint8Array(0)));
-  const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
+test('responds in proto3 JSON, which omits an absent message', async () => {
+  const replica = await fakeReplica(answers({ zxid: '9007199254740993' }));
+  const { text } = await post(await consoleFor([replica]), '/grove.v1.CoordinationService/Exists', '{}');
+  expect(JSON.parse(text)).toEqual({ zxid: '9007199254740993' });
+});
+
+test("an administrative response has the CLI's types", async () => {
+  const replica = await fakeReplica(answers({ sessions: [{ sessionId: '5' }] }));
   const query = { owningBelow: '/é', afterSessionId: Number.MAX_SAFE_INTEGER };
-  const { text } = await post(console, '/grove.v1.DiagnosticsService/ListSessions', JSON.stringify(query));
-  expect(JSON.parse(text)).toEqual({ sessions: [], nextAfter: 0 });
-  const request = decodeListSessionsRequest(replica.requests[0]?.bytes ?? Buffer.of());
-  expect(request?.query).toMatchObject(query);
-  expect(request?.call.credentials.map(({ scheme, credential }) => `${scheme} ${Buffer.from(credential).toString()}`)).toEqual([
-    'digest bob:secret',
-  ]);
+  const { text } = await post(await consoleFor([replica], { auth }), '/grove.v1.DiagnosticsService/ListSessions', JSON.stringify(query));
+  expect(JSON.parse(text)).toMatchObject({ sessions: [{ sessionId: 5, silentMs: null }], nextAfter: 0 });
+  expect(replica.requests).toMatchObject([{ body: { ...query, afterSessionId: String(query.afterSessionId), call: { credentials } } }]);
 });
 
-test('fails over after a replica rejects a stream', async () => {
-  const refuses = await fakeReplica((_, response) => {
-    response.writeHead(200, { 'content-type': 'application/x-ndjson' });
-    response.end('{"error":{"code":"unavailable","message":"CONNECTIONLOSS: no leader"}}\n');
+test.each(['CoordinationService/Session', 'CoordinationService/constructor', 'NoService/GetData'])('refuses %s', async (path) => {
+  expect(reasonOf(await post(await consoleFor([await fakeReplica(value)]), `/grove.v1.${path}`, '{}'))).toBe('UNIMPLEMENTED');
+});
+
+/** Opens a stream, and returns the reader of its lines. */
+async function openStream(console: RunningConsole, path: string): Promise<ReadableStreamDefaultReader<string> | undefined> {
+  const { origin, hash } = new URL(console.url);
+  const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
+  const { body } = await fetch(`${origin}/grove.v1.${path}`, { method: 'POST', headers, body: '{}' });
+  return body?.pipeThrough(new TextDecoderStream()).getReader();
+}
+
+test('forwards a stream message by message, ends it with its error, and then leaves that replica', async () => {
+  let fail = (): void => undefined;
+  const breaks = await fakeReplica((reply, received) => {
+    if (received.method !== 'Watch') return value(reply, received);
+    reply.write({ zxid: '1' });
+    fail = () => disconnects(reply, received);
   });
   const good = await fakeReplica(value);
-  const console = await consoleFor([refuses, good]);
-  expect(await post(console, '/grove.v1.CoordinationService/Watch', '{}')).toMatchObject({ replica: refuses.endpoint });
+  const console = await consoleFor([await fakeReplica(notReady), breaks, good]);
+  const reader = await openStream(console, 'CoordinationService/Watch');
+  expect((await reader?.read())?.value).toMatch(/^{.*"zxid":"1".*}\n$/);
+  fail();
+  expect((await reader?.read())?.value).toMatch(/^{"error":{"code":"unavailable","message":"CONNECTIONLOSS/);
   expect(await post(console, getData, '{}')).toMatchObject({ replica: good.endpoint });
 });
 
-test('forwards a stream message by message and aborts it if the replica disconnects', async () => {
-  const stream: { response?: Parameters<typeof json>[0] } = {};
-  const replica = await fakeReplica((_, response) => {
-    response.writeHead(200, { 'content-type': 'application/x-ndjson' });
-    response.write('{"zxid":"1"}\n');
-    stream.response = response;
+describe('history', () => {
+  const succeeds = answers({});
+  /** Starts a replica whose history begins at `zxid`. `respond` serves the streaming RPCs. */
+  const replica = (zxid: number, respond: Respond): Promise<FakeReplica> =>
+    fakeReplica((reply, received) =>
+      (received.method.endsWith('Info') ? answers({ ranges: [{}, { first: { zxid } }] }) : respond)(reply, received),
+    );
+  const send = async (replicas: readonly FakeReplica[], method: string, body = {}): Promise<Got> =>
+    post(await consoleFor(replicas, { auth }), `/grove.v1.HistoryService/${method}`, JSON.stringify(body));
+  const callsTo = ({ requests }: FakeReplica): typeof requests => requests.filter(({ method }) => !method.endsWith('Info'));
+
+  test('sends a query, with the credentials, to the replica whose continuous history is longest', async () => {
+    const replicas = [await replica(90, succeeds), await replica(7, succeeds)];
+    expect(await send(replicas, 'ListChanges', { path: '/a' })).toMatchObject({ status: 200, replica: undefined });
+    expect(replicas.map(callsTo)).toMatchObject([[], [{ body: { path: '/a', call: { credentials } } }]]);
   });
-  const console = await consoleFor([replica]);
-  const { origin, hash } = new URL(console.url);
-  const watchResponse = await fetch(`${origin}/grove.v1.CoordinationService/Watch`, {
-    method: 'POST',
-    headers: { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` },
-    body: '{"path":"/"}',
+
+  test.each([
+    ['ListChanges', {}, 'COMPACTED', fails(ErrorCode.COMPACTED)],
+    ['Diff', {}, 'THROTTLEDOP', fails(ErrorCode.THROTTLEDOP)],
+    ['ReadAt', {}, 'UNIMPLEMENTED', fails(ErrorCode.UNIMPLEMENTED)],
+    ['Restore', { dryRun: true }, 'a disconnect', disconnects],
+    ['Restore', {}, 'COMPACTED', fails(ErrorCode.COMPACTED)],
+  ])('%s %j tries the next replica after %s', async (method, body, _, respond) => {
+    expect(await send([await replica(1, respond), await replica(2, succeeds)], method, body)).toMatchObject({ status: 200 });
   });
-  const reader = watchResponse.body?.getReader();
-  expect(Buffer.from((await reader?.read())?.value as Uint8Array).toString()).toBe('{"zxid":"1"}\n');
-  stream.response?.destroy();
-  await expect(reader?.read()).rejects.toThrow();
+
+  test.each([
+    ['Restore', 'OUTCOMEUNKNOWN', disconnects],
+    ['Restore', 'OUTCOMEUNKNOWN', notReady],
+    ['ListChanges', 'NOAUTH', fails(ErrorCode.NOAUTH)],
+  ])('%s is not repeated, and fails with %s', async (method, reason, respond) => {
+    const other = await replica(2, succeeds);
+    expect(reasonOf(await send([await replica(1, respond), other], method))).toBe(reason);
+    expect(callsTo(other)).toEqual([]);
+  });
+
+  test('reports COMPACTED if no replica retains the moment, and mentions unavailable replicas', async () => {
+    const responses = [fails(ErrorCode.UNIMPLEMENTED), disconnects, fails(ErrorCode.COMPACTED, 'too old')];
+    const { text } = await send(await Promise.all(responses.map((respond, at) => replica(at, respond))), 'Diff');
+    expect(JSON.parse(text)).toEqual({ code: 'out_of_range', message: 'COMPACTED: too old (a replica that is unavailable may retain it)' });
+  });
+
+  test('cancels a restore if the page disconnects', async () => {
+    let restore: Reply | undefined;
+    const restoring = await replica(1, (reply) => void (restore = reply).write({}));
+    const reader = await openStream(await consoleFor([restoring]), 'HistoryService/Restore');
+    const cancelled = new Promise((resolve) => restore?.once('cancelled', resolve));
+    await reader?.cancel();
+    await cancelled;
+    expect(restore?.cancelled).toBe(true);
+  });
 });

@@ -1,3 +1,2 @@
 export { startConsole, ConsoleError } from './start-console';
 export type { ConsoleOptions, RunningConsole } from './start-console';
-export type { Credential, ReplicaTls } from './replica-connection';

@@ -1,56 +1,68 @@
-import { createServer, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { Metadata, Server, ServerCredentials, status as grpcStatus } from '@grpc/grpc-js';
+import type { GrpcObject, ServerWritableStream, ServiceClientConstructor } from '@grpc/grpc-js';
+import { encodeStatusDetails, errorName, grpcStatusOf } from '@grove/wire';
+import { jsonStubs } from './json-stubs';
 
 /** A request received by a fake replica. */
 export interface RecordedRequest {
-  readonly url: string;
-  readonly headers: IncomingHttpHeaders;
-  readonly bytes: Buffer;
-  /** Empty unless the request is JSON. */
+  readonly method: string;
+  readonly headers: Readonly<Record<string, unknown>>;
   readonly body: Readonly<Record<string, unknown>>;
 }
+
+/** Takes messages in proto3 JSON, or already encoded. */
+export type Reply = ServerWritableStream<RecordedRequest['body'], object>;
+export type Respond = (reply: Reply, request: RecordedRequest) => void;
 
 /** A fake replica that responds through a callback and records its requests. */
 export class FakeReplica {
   readonly requests: RecordedRequest[] = [];
+  endpoint = '';
+  private readonly server = new Server();
 
-  private constructor(
-    readonly endpoint: string,
-    private readonly server: Server,
-  ) {}
-
-  static async start(respond: (recorded: RecordedRequest, response: ServerResponse) => void): Promise<FakeReplica> {
-    const server = createServer((request, response) => {
-      const pieces: Buffer[] = [];
-      request.on('data', (piece: Buffer) => pieces.push(piece));
-      request.on('end', () => {
-        const { url = '', headers } = request;
-        const bytes = Buffer.concat(pieces);
-        const body = headers['content-type'] === 'application/json' ? (JSON.parse(bytes.toString()) as Record<string, unknown>) : {};
-        const recorded = { url, headers, bytes, body };
-        standIn.requests.push(recorded);
-        respond(recorded, response);
-      });
+  static async start(respond: Respond): Promise<FakeReplica> {
+    const replica = new FakeReplica();
+    const services = Object.values((jsonStubs['grove'] as GrpcObject)['v1'] as GrpcObject) as Partial<ServiceClientConstructor>[];
+    for (const [method, definition] of services.flatMap(({ service = {} }) => Object.entries(service))) {
+      const responseSerialize = (message: object): Buffer =>
+        message instanceof Uint8Array ? Buffer.from(message) : definition.responseSerialize(message);
+      const handler = (reply: Reply): void => {
+        const request = { method, headers: reply.metadata.getMap(), body: reply.request };
+        replica.requests.push(request);
+        respond(reply, request);
+      };
+      // On the wire, a unary call is a stream with one response.
+      const asStream = { ...definition, requestStream: false, responseStream: true, responseSerialize };
+      replica.server.addService({ [method]: asStream }, { [method]: handler });
+    }
+    const port = await new Promise<number>((resolve, reject) => {
+      replica.server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
+        error ? reject(error) : resolve(bound),
+      );
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const standIn = new FakeReplica(`127.0.0.1:${(server.address() as AddressInfo).port}`, server);
-    return standIn;
+    replica.endpoint = `127.0.0.1:${port}`;
+    return replica;
   }
 
-  async stop(): Promise<void> {
-    this.server.closeAllConnections();
-    await new Promise((resolve) => this.server.close(resolve));
+  stop(): void {
+    this.server.forceShutdown();
   }
 }
 
-/** Sends a successful protobuf response. */
-export function proto(response: ServerResponse, message: Uint8Array): void {
-  response.writeHead(200, { 'content-type': 'application/proto' });
-  response.end(message);
-}
+export const answers =
+  (message: object): Respond =>
+  (reply) => {
+    reply.write(message);
+    reply.end();
+  };
 
-/** Sends a JSON response. */
-export function json(response: ServerResponse, status: number, value: unknown): void {
-  response.writeHead(status, { 'content-type': 'application/json' });
-  response.end(JSON.stringify(value));
-}
+export const fails =
+  (code: number, detail = 'why'): Respond =>
+  (reply) => {
+    const [grpcCode, reason, metadata] = [grpcStatusOf(code), errorName(code), new Metadata()];
+    metadata.set('grpc-status-details-bin', Buffer.from(encodeStatusDetails({ grpcCode, reason, message: `${reason}: ${detail}` })));
+    reply.emit('error', { code: grpcCode, details: detail, metadata });
+  };
+
+/** Ends the call with the status that a client reports for a broken connection. */
+export const disconnects: Respond = (reply) => void reply.emit('error', { code: grpcStatus.UNAVAILABLE, details: 'Connection dropped' });

@@ -1,12 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
-import type { LookupFunction } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { createRequestHandler } from './request-handler';
 import { ClusterProxy } from './cluster-proxy';
 import { RequestGuard } from './request-guard';
 import { readPage } from './page-files';
-import type { Credential, ReplicaTls } from './replica-connection';
+import type { ClusterOptions } from './cluster-caller';
 
 /** The console listens on loopback only. */
 const host = '127.0.0.1';
@@ -15,19 +14,9 @@ const tokenBytes = 24;
 /** A startup failure with a one-line message for the user. */
 export class ConsoleError extends Error {}
 
-export interface ConsoleOptions {
+export interface ConsoleOptions extends ClusterOptions {
   /** The port to listen on, or 0 to select a free port. */
   readonly port: number;
-  /** Replica addresses (host:port), in the order in which they are tried. */
-  readonly endpoints: readonly string[];
-  /** Credentials added to the page's requests. */
-  readonly auth?: readonly Credential[];
-  /** TLS settings for connections to the replicas. If omitted, the connections use plaintext. */
-  readonly tls?: ReplicaTls;
-  /** The ID of the cluster. Replicas of other clusters refuse the console's calls. Default: the first ID that a replica reports. */
-  readonly clusterId?: string;
-  /** Resolves the replicas' names. Default: `dns.lookup`. */
-  readonly lookup?: LookupFunction;
 }
 
 export interface RunningConsole {

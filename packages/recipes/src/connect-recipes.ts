@@ -1,4 +1,4 @@
-import { connect, isRenewable, pause } from '@grove/client';
+import { connect, isRenewable, pause, withEnvironment } from '@grove/client';
 import type { Acl, ConnectOptions } from '@grove/client';
 import { Recipes } from './recipes';
 import { Sessions } from './sessions';
@@ -14,17 +14,18 @@ export interface RecipesOptions extends ConnectOptions {
  * Connects to a cluster and returns the recipes. If the session ends later, a new one is opened automatically, in the same cluster.
  * @throws {@link GroveError} CONNECTIONLOSS, AUTHFAILED or WRONGCLUSTER, as for {@link connect}.
  */
-export async function connectRecipes(options: RecipesOptions): Promise<Recipes> {
-  const { acl, ...clientOptions } = options;
+export async function connectRecipes(options: RecipesOptions = {}): Promise<Recipes> {
+  const resolved = withEnvironment(options);
+  const { acl, ...clientOptions } = resolved;
   const first = await connect(clientOptions);
   const ports: SessionsPorts = {
-    hasRenewableCredentials: options.auth?.some(isRenewable) === true,
+    hasRenewableCredentials: resolved.auth?.some(isRenewable) === true,
     open: (signal) => {
       const { clusterId } = sessions.latest;
       return connect({
         ...clientOptions,
-        // The CLI's `auth` is a getter that follows its file.
-        auth: options.auth ?? [],
+        // `auth` can be a getter that follows a file.
+        auth: resolved.auth ?? [],
         ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
         ...(signal !== undefined && { signal }),
       });

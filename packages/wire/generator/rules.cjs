@@ -11,7 +11,7 @@ exports.methods = [
   ...['OpenSession', 'KeepAlive', 'CloseSession', 'GetServerInfo', 'Watch', 'Hold', 'FollowHolders'],
   ...['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'],
   ...['Status', 'InitializeCluster', 'ListMembers', 'ChangeMembers', 'TransferLeadership', 'SaveSnapshot', 'TerminateSession'],
-  ...['ListSessions', 'ListTraffic', 'Examine'],
+  ...['ListSessions', 'ListTraffic', 'Examine', 'RecordBackup'],
   ...['GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff', 'Restore', 'PurgeHistory'],
 ];
 

@@ -592,8 +592,8 @@ describe('messages that use the generated code', () => {
       timeoutMs: 2,
       zxid: 3,
     });
-    expect(plain(wire.decodeCloseSessionRequest(wire.encodeCloseSessionRequest(credentials)))).toEqual(plain(credentials));
-    expect(wire.decodeCloseSessionResponse(wire.encodeCloseSessionResponse({ zxid: 7 }))).toEqual({ zxid: 7 });
+    expect(plain(wire.decodeCloseSessionRequest(wire.messageCodec.encode('CloseSessionRequest', credentials)))).toEqual(plain(credentials));
+    expect(wire.messageCodec.decode('CloseSessionResponse', wire.encodeCloseSessionResponse({ zxid: 7 }))).toEqual({ zxid: 7 });
     expect(plain(wire.decodeWatchRequest(wire.encodeWatchRequest(watch)))).toEqual(plain(watch));
     expect(plain(wire.decodeWatchResponse(reencode(v1.WatchResponse, wire.encodeWatchResponse(response))))).toEqual(plain(response));
     expect(wire.decodeStatusResponse(wire.encodeStatusResponse(status))).toEqual(status);

@@ -82,20 +82,12 @@ export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse | 
   return messageCodec.decode('KeepAliveResponse', bytes);
 }
 
-export function encodeCloseSessionRequest(request: SessionCredentials): Uint8Array {
-  return messageCodec.encode('CloseSessionRequest', request);
-}
-
 export function decodeCloseSessionRequest(bytes: Uint8Array): SessionCredentials | null {
   return messageCodec.decode('CloseSessionRequest', bytes);
 }
 
 export function encodeCloseSessionResponse(response: { readonly zxid: number }): Uint8Array {
   return messageCodec.encode('CloseSessionResponse', response);
-}
-
-export function decodeCloseSessionResponse(bytes: Uint8Array): { readonly zxid: number } | null {
-  return messageCodec.decode('CloseSessionResponse', bytes);
 }
 
 /** The version and limits of a replica. A limit of 0 means that the server does not report it. */

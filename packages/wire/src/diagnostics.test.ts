@@ -34,7 +34,7 @@ const status = {
 
 test('ListSessions messages round-trip, including through the generated code', () => {
   const query = { sessionId: 0, owningBelow: '/locks', limit: 10, afterSessionId: 2 ** 40 };
-  const encoded = wire.encodeListSessionsRequest(query, call);
+  const encoded = wire.messageCodec.encode('ListSessionsRequest', { ...query, call });
   for (const bytes of [encoded, reencode(v1.ListSessionsRequest, encoded)]) {
     expect(wire.decodeListSessionsRequest(bytes)).toMatchObject({ query, call: { sessionId: 7 } });
   }
@@ -52,9 +52,10 @@ test('ListSessions messages round-trip, including through the generated code', (
     paths: ['/a', '/b'],
   };
   const page: SessionsPage = { sessions: [session, { ...session, address: '', protocol: '', silentMs: null, paths: [] }], nextAfter: 9 };
-  const response = wire.encodeSessionsPage(page);
-  for (const bytes of [response, reencode(v1.ListSessionsResponse, response)]) expect(wire.decodeSessionsPage(bytes)).toEqual(page);
-  expect(wire.decodeSessionsPage(Uint8Array.of(0x0a, 9))).toBeNull();
+  const response = wire.messageCodec.encode('ListSessionsResponse', page);
+  for (const bytes of [response, reencode(v1.ListSessionsResponse, response)])
+    expect(wire.messageCodec.decode('ListSessionsResponse', bytes)).toEqual(page);
+  expect(wire.messageCodec.decode('ListSessionsResponse', Uint8Array.of(0x0a, 9))).toBeNull();
 });
 
 test('ExamineResponse round-trips, including through the generated code', () => {

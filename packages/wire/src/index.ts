@@ -9,6 +9,7 @@ export * from './client/children-token';
 export * from './client/client-frame';
 export * from './client/client-name';
 export * from './client/cluster-id';
+export type { Messages } from './generated/messages';
 export * from './client/path-characters';
 export * from './client/znode-path';
 export * from './codec';
@@ -85,7 +86,6 @@ export type {
 export { END_OF_ZXID, decodeCursor, encodeCursor } from './client/watch-cursor';
 export { WatcherTypeNumber } from './client/watch-operations';
 export type { AddWatchOperation, SetWatchesOperation, WatchMode, WatcherType } from './client/watch-operations';
-export * from './maintenance/terminate-session';
 export * from './maintenance/import-state';
 export type * from './history/history-types';
 export { UnrestoredSteps } from './history/unrestored-steps';

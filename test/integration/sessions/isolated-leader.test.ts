@@ -1,7 +1,7 @@
 import { connect as connectTcp } from 'node:net';
 import { connect } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
-import { unaryCall } from '@grove/client/dist/unary';
+import { unaryCall } from '../../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
 import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';

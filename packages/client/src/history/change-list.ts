@@ -1,8 +1,8 @@
-import { ErrorCode, decodeListChangesResponse, encodeListChangesRequest } from '@grove/wire';
-import type { HistoryPoint, HistoryRange, ListChangesRequest, ListChangesResponse, Moment } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
+import type { HistoryPoint, HistoryRange, ListChangesRequest, Moment } from '@grove/wire';
+import { isReplicaFailure } from '../failover';
 import { GroveError } from '../session';
 import { detachView } from '../session/buffer-views';
-import { isReplicaFailure } from './history-calls';
 import type { HistoryCall, HistoryCalls } from './history-calls';
 import { withHistoricalZnodes } from './history-results';
 import type { ChangeList, ZnodeChange } from './history-results';
@@ -67,18 +67,14 @@ export class FailoverChangeList implements ChangeList {
   private async *listRemaining(only?: string): AsyncGenerator<ZnodeChange, HistoryPoint, undefined> {
     const { request, signal } = this;
     const limit = request.limit === 0 ? Infinity : request.limit;
-    const call: HistoryCall<ListChangesResponse> = {
+    const call: HistoryCall<'ListChanges'> = {
       method: 'ListChanges',
       path: request.path,
-      encode: (options) => {
+      fields: () => {
         // If the limit has been reached, one more change shows whether there are older ones.
         const remaining = limit === Infinity ? 0 : Math.max(1, limit - this.delivered);
-        return encodeListChangesRequest(
-          { ...request, ...this.position, path: this.calls.toServer(request.path), limit: remaining },
-          options,
-        );
+        return { ...request, ...this.position, path: this.calls.toServer(request.path), limit: remaining };
       },
-      decode: decodeListChangesResponse,
       signal,
     };
     let first: HistoryPoint = { zxid: 0, timeMs: 0 };

@@ -70,7 +70,9 @@ test('does not fail over after an error that every replica would return', async 
 test('reports COMPACTED without waiting for a replica that is down', async () => {
   one.readAt = () => [ErrorCode.COMPACTED];
   servers[1].stop();
-  await expect(client.history.subtree('/a', 1)).rejects.toThrow(/^COMPACTED: \/a: every reachable replica was asked.*: refused$/);
+  await expect(client.history.subtree('/a', 1)).rejects.toThrow(
+    /^COMPACTED: \/a: every reachable replica was asked.*: refused \(a replica that is unavailable may retain it\)$/,
+  );
   expect(one.calls).toHaveLength(1);
 });
 

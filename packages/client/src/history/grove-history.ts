@@ -1,26 +1,10 @@
-import {
-  ErrorCode,
-  UnrestoredSteps,
-  decodeDiffResponse,
-  decodeGetHistoryInfoResponse,
-  decodePurgeHistoryResponse,
-  decodeReadAtResponse,
-  decodeRestoreResponse,
-  encodeDiffRequest,
-  encodeGetHistoryInfoRequest,
-  encodePurgeHistoryRequest,
-  encodeReadAtRequest,
-  encodeRestoreRequest,
-} from '@grove/wire';
+import { ErrorCode, UnrestoredSteps } from '@grove/wire';
 import type { HistoryInfo, HistoryRange, RestoreStep, Stat } from '@grove/wire';
 import { checkOptions } from '../argument-checks';
-import { authenticatedCall } from '../authenticated-call';
 import type { AbortOptions } from '../client-options';
 import { GroveError } from '../session';
-import type { MembershipOptions } from '../membership';
 import { abortTypes } from '../option-types';
 import { FailoverChangeList } from './change-list';
-import { HISTORY_SERVICE } from './history-calls';
 import type { HistoryCalls } from './history-calls';
 import { changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
 import { checkRestoreOptions, pastChildrenTypes, pastSubtreeTypes } from './history-options';
@@ -53,8 +37,7 @@ export class GroveHistory {
     const [info] = await this.calls.all({
       method: 'GetHistoryInfo',
       path: '',
-      encode: (call) => encodeGetHistoryInfoRequest(call, toServer(path), toServer(destination)),
-      decode: decodeGetHistoryInfoResponse,
+      fields: () => ({ path: toServer(path), destination: toServer(destination) }),
       signal: options.signal,
     });
     return info;
@@ -129,8 +112,7 @@ export class GroveHistory {
     const responses = await this.calls.all({
       method: 'Diff',
       path,
-      encode: (call) => encodeDiffRequest(request, call),
-      decode: decodeDiffResponse,
+      fields: () => request,
       signal: options.signal,
     });
     const differences = responses.flatMap((response) =>
@@ -165,8 +147,7 @@ export class GroveHistory {
     const responses = this.calls.responses({
       method: 'Restore',
       path,
-      encode: (call) => encodeRestoreRequest(request, call),
-      decode: decodeRestoreResponse,
+      fields: () => request,
       signal: options.signal,
       isWrite: !request.dryRun,
     });
@@ -216,8 +197,7 @@ export class GroveHistory {
     const [response] = await this.calls.all({
       method: 'PurgeHistory',
       path: '',
-      encode: encodePurgeHistoryRequest,
-      decode: decodePurgeHistoryResponse,
+      fields: () => ({}),
       signal: options.signal,
       isWrite: true,
     });
@@ -231,8 +211,7 @@ export class GroveHistory {
     const responses = await this.calls.all({
       method: 'ReadAt',
       path,
-      encode: (call) => encodeReadAtRequest(request, call),
-      decode: decodeReadAtResponse,
+      fields: () => request,
       signal: options.signal,
     });
     return {
@@ -246,18 +225,4 @@ function rootOf(path: string, { nodes: [root] }: PastSubtree): HistoricalZnode &
   if (root === undefined) throw new GroveError(ErrorCode.NONODE, path);
   if (root.stat === null) throw new GroveError(ErrorCode.NOAUTH, path);
   return root as HistoricalZnode & { readonly stat: Stat };
-}
-
-/**
- * Returns what the replica at `endpoint` (`host:port`) retains. The replica responds even if it has no leader.
- * @throws {@link GroveError} CONNECTIONLOSS, OPERATIONTIMEOUT, or AUTHFAILED if a closed cluster gets no `auth`.
- */
-export function historyInfo(endpoint: string, options: MembershipOptions = {}): Promise<HistoryInfo> {
-  return authenticatedCall(
-    endpoint,
-    `${HISTORY_SERVICE}/GetHistoryInfo`,
-    (call) => encodeGetHistoryInfoRequest({ ...call, allowReadOnly: true }),
-    decodeGetHistoryInfoResponse,
-    options,
-  );
 }

@@ -31,7 +31,7 @@ import type {
   WatchRequest,
 } from '@grove/wire';
 import { asBuffer, identity, methods } from '../grpc-channel';
-import { HISTORY_SERVICE } from '../history/history-calls';
+import { stubOf } from '../stubs';
 import { FakeHistory } from './fake-history';
 import { FakeTree } from './fake-tree';
 import type { FakeZnode } from './fake-tree';
@@ -52,10 +52,10 @@ const service = {
   session: method(methods.session, true, true),
   watch: method(methods.watch, false, true),
   serverInfo: method(methods.serverInfo, false, false),
-  status: method(methods.status, false, false),
-  listMembers: method(methods.listMembers, false, false),
-  changeMembers: method(methods.changeMembers, false, false),
-  saveSnapshot: method(methods.saveSnapshot, false, true),
+  status: method(stubOf('Status').definition.path, false, false),
+  listMembers: method(stubOf('ListMembers').definition.path, false, false),
+  changeMembers: method(stubOf('ChangeMembers').definition.path, false, false),
+  saveSnapshot: method(stubOf('SaveSnapshot').definition.path, false, true),
 } satisfies ServiceDefinition;
 
 function failure(code: number, message: string): { readonly code: number; readonly details: string; readonly metadata: Metadata } {
@@ -193,7 +193,7 @@ export class FakeServer {
         else if (typeof last === 'number') stream.emit('error', failure(last, 'refused'));
         else stream.end();
       };
-      this.server.addService({ [name]: method(`${HISTORY_SERVICE}/${name}`, false, true) }, { [name]: handler });
+      this.server.addService({ [name]: method(`/grove.v1.HistoryService/${name}`, false, true) }, { [name]: handler });
     }
   }
 

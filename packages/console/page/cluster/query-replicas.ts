@@ -73,11 +73,11 @@ export async function queryReplicas<T>(method: string, request: object, service:
 }
 
 function failureOf(error: unknown): ProbeFailure {
-  const { code, reason, message: errorMessage } = error instanceof CallError ? error : { code: '', reason: '', message: String(error) };
+  const { reason, message: errorMessage } = error instanceof CallError ? error : { reason: '', message: String(error) };
   // Strip the error name and the address. The page already shows which replica failed.
   const message = errorMessage.replace(/^[A-Z]+: ([^ ]+:\d+: )?/, '');
   if (reason === 'NOAUTH' || reason === 'AUTHFAILED') return { kind: 'refuses', reason: message };
-  if (reason === 'NOTRELAYED') return { kind: 'unrelayed', reason: message };
-  if (reason === 'OPERATIONTIMEOUT' || code === 'deadline_exceeded') return { kind: 'hangs', reason: message };
+  if (reason === 'UNIMPLEMENTED') return { kind: 'unrelayed', reason: message };
+  if (reason === 'OPERATIONTIMEOUT') return { kind: 'hangs', reason: message };
   return { kind: 'down', reason: message };
 }

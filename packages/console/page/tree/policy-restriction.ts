@@ -22,11 +22,8 @@ export async function mayHideZnodes(paths: readonly string[], signal: AbortSigna
 /** Throws if a copy or move would take a subtree out from under a denial of the access policy. */
 export async function checkDenials(path: string, destination: string, isMove: boolean, signal: AbortSignal): Promise<void> {
   const options = { service: 'HistoryService', signal } as const;
-  const info = await call<{ readonly liftedDenials?: number }>('GetHistoryInfo', { path, destination }, options).catch((error: unknown) => {
-    // A replica of the previous release rejects the field `destination`.
-    if (!(error instanceof CallError && error.code === 'invalid_argument')) throw error;
-  });
-  const error = liftedDenialError(path, destination, isMove, info?.liftedDenials);
+  const info = await call<{ readonly liftedDenials?: number }>('GetHistoryInfo', { path, destination }, options);
+  const error = liftedDenialError(path, destination, isMove, info.liftedDenials);
   if (error !== null) throw new Error(`${error}, or run \`grove ${isMove ? 'mv' : 'cp -r'} --ignore-denials\``);
 }
 

@@ -24,7 +24,9 @@ export const unaryKinds = operationSpecs.filter(({ streamOnly }) => streamOnly !
 const CALL_FIELD = 15;
 const ZXID_FIELD = 15;
 
-export interface SplitUnaryRequest extends Required<CallOptions> {
+export interface SplitUnaryRequest<Caller> extends Required<CallOptions> {
+  /** The argument of `splitUnary`. It is included, because adding a property later would be slower. */
+  readonly caller: Caller;
   /**
    * The operation in the form that is written to the Raft log and applied: the oneof field of a Request, including its tag and excluding
    * CallOptions.
@@ -47,7 +49,7 @@ function bytesOf(writer: ByteWriter): Uint8Array {
 }
 
 /** Splits a unary request into its operation and call options, without decoding the operation. Returns null if the request is malformed. */
-export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryRequest | null {
+export function splitUnary<Caller = undefined>(kind: UnaryKind, bytes: Uint8Array, caller?: Caller): SplitUnaryRequest<Caller> | null {
   const reader = new ByteReader(bytes);
   const writer = writerFor(bytes.length + 16);
   let call = NO_OPTIONS;
@@ -65,19 +67,18 @@ export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryReques
   }
   if (reader.failed) return null;
   writer.endMessage(begin);
-  const { sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, zxidBeforeFirstAttempt, lockSessionId } =
-    call;
   return {
     operation: bytesOf(writer),
-    sessionId,
-    sessionSecret,
-    linearizable,
-    minZxid,
-    requestId,
-    credentials,
-    allowReadOnly,
-    zxidBeforeFirstAttempt,
-    lockSessionId,
+    sessionId: call.sessionId,
+    sessionSecret: call.sessionSecret,
+    linearizable: call.linearizable,
+    minZxid: call.minZxid,
+    requestId: call.requestId,
+    credentials: call.credentials,
+    allowReadOnly: call.allowReadOnly,
+    zxidBeforeFirstAttempt: call.zxidBeforeFirstAttempt,
+    lockSessionId: call.lockSessionId,
+    caller: caller as Caller,
   };
 }
 

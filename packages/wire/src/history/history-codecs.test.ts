@@ -41,8 +41,20 @@ const unreadable: PastZnode = { path: '/b', data: new Uint8Array(0), noData: fal
 
 describe('requests', () => {
   test('GetHistoryInfo and PurgeHistory carry their call options', () => {
-    expectCodec(v1.GetHistoryInfoRequest, wire.encodeGetHistoryInfoRequest(call), callFields, wire.decodeGetHistoryInfoRequest, { call });
-    expectCodec(v1.PurgeHistoryRequest, wire.encodePurgeHistoryRequest(call), callFields, wire.decodePurgeHistoryRequest, { call });
+    expectCodec(
+      v1.GetHistoryInfoRequest,
+      wire.messageCodec.encode('GetHistoryInfoRequest', { call }),
+      callFields,
+      wire.decodeGetHistoryInfoRequest,
+      { call },
+    );
+    expectCodec(
+      v1.PurgeHistoryRequest,
+      wire.messageCodec.encode('PurgeHistoryRequest', { call }),
+      callFields,
+      wire.decodePurgeHistoryRequest,
+      { call },
+    );
   });
 
   test('ListChanges keeps every field', () => {
@@ -91,7 +103,13 @@ describe('responses', () => {
     const fields = { ...info, ranges: [rangeFields, rangeFields] };
     expectCodec(v1.GetHistoryInfoResponse, wire.encodeGetHistoryInfoResponse(info), fields, wire.decodeGetHistoryInfoResponse, info);
     const purge = { zxid: 2 ** 40 };
-    expectCodec(v1.PurgeHistoryResponse, wire.encodePurgeHistoryResponse(purge), purge, wire.decodePurgeHistoryResponse, purge);
+    expectCodec(
+      v1.PurgeHistoryResponse,
+      wire.encodePurgeHistoryResponse(purge),
+      purge,
+      (bytes: Uint8Array) => wire.messageCodec.decode('PurgeHistoryResponse', bytes),
+      purge,
+    );
   });
 
   test.each([

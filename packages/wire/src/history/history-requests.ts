@@ -11,18 +11,10 @@ export interface HistoryCall<Request> {
   readonly call: Required<CallOptions>;
 }
 
-export function encodeGetHistoryInfoRequest(call: CallOptions, path = '', destination = ''): Uint8Array {
-  return messageCodec.encode('GetHistoryInfoRequest', { call, path, destination });
-}
-
 export function decodeGetHistoryInfoRequest(
   bytes: Uint8Array,
 ): { readonly call: Required<CallOptions>; readonly path?: string; readonly destination?: string } | null {
   return messageCodec.decode('GetHistoryInfoRequest', bytes);
-}
-
-export function encodePurgeHistoryRequest(call: CallOptions): Uint8Array {
-  return messageCodec.encode('PurgeHistoryRequest', { call });
 }
 
 export function decodePurgeHistoryRequest(bytes: Uint8Array): { readonly call: Required<CallOptions> } | null {

@@ -55,10 +55,6 @@ export function encodePurgeHistoryResponse(response: { readonly zxid: number }):
   return messageCodec.encode('PurgeHistoryResponse', response);
 }
 
-export function decodePurgeHistoryResponse(bytes: Uint8Array): { readonly zxid: number } | null {
-  return messageCodec.decode('PurgeHistoryResponse', bytes);
-}
-
 /** Keeps only the path of a znode without a Stat, which the caller may not read. */
 function redact(znode: PastZnode): Encodable<Messages['PastZnode']> {
   return znode.stat === null ? { path: znode.path, unreadable: true } : znode;

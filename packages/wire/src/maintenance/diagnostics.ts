@@ -103,10 +103,6 @@ export function digestFingerprint(digest: string): string {
   return digest.slice(0, digest.lastIndexOf(':') + 1 + FINGERPRINT_CHARACTERS);
 }
 
-export function encodeListSessionsRequest(query: SessionsQuery, call: CallOptions): Uint8Array {
-  return messageCodec.encode('ListSessionsRequest', { ...query, call });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeListSessionsRequest(
   bytes: Uint8Array,
@@ -115,19 +111,6 @@ export function decodeListSessionsRequest(
   if (message === null) return null;
   const { call, ...query } = message;
   return { query, call };
-}
-
-export function encodeSessionsPage(page: SessionsPage): Uint8Array {
-  return messageCodec.encode('ListSessionsResponse', page);
-}
-
-/** Returns null if the input is malformed. */
-export function decodeSessionsPage(bytes: Uint8Array): SessionsPage | null {
-  return messageCodec.decode('ListSessionsResponse', bytes);
-}
-
-export function encodeExamineRequest(call: CallOptions): Uint8Array {
-  return messageCodec.encode('ExamineRequest', { call });
 }
 
 export function encodeExamination(examination: Examination): Uint8Array {

@@ -79,15 +79,6 @@ export function sourceZxidOf(reader: ByteReader): number {
   return 0;
 }
 
-export function encodeImportStateResponse(zxid: number): Uint8Array {
-  return messageCodec.encode('ImportStateResponse', { zxid });
-}
-
-/** Returns the zxid of the batch, or null if the bytes are malformed. */
-export function decodeImportStateResponse(bytes: Uint8Array): number | null {
-  return messageCodec.decode('ImportStateResponse', bytes)?.zxid ?? null;
-}
-
 function toChangeMessage(change: ImportChange): Encodable<Messages['ImportChange']> {
   if (change.type === 'deletedZnode') return { deletedPath: change.path };
   return change.type === 'closedSession' ? { closedSessionId: change.id } : change;

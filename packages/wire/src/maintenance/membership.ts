@@ -109,22 +109,9 @@ export function decodeMembershipChange(
   return { change: { ...fields, version, members, ...(message.dryRun !== null && { dryRun: true }) }, call: message.call };
 }
 
-export function encodeListMembersRequest(call: CallOptions): Uint8Array {
-  return messageCodec.encode('ListMembersRequest', { call });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeListMembersRequest(bytes: Uint8Array): Required<CallOptions> | null {
   return messageCodec.decode('ListMembersRequest', bytes)?.call ?? null;
-}
-
-export function encodeInitializeResponse(bootstrapped: boolean): Uint8Array {
-  return messageCodec.encode('InitializeClusterResponse', { bootstrapped });
-}
-
-/** Returns null if the input is malformed. */
-export function decodeInitializeResponse(bytes: Uint8Array): { readonly bootstrapped: boolean } | null {
-  return messageCodec.decode('InitializeClusterResponse', bytes);
 }
 
 /** ListMembersResponse and ChangeMembersResponse have the same fields. */

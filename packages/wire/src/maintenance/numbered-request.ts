@@ -3,10 +3,6 @@ import type { CallOptions } from '../client/call-options';
 
 /** Codec for requests that consist of one integer and call options: ListTrafficRequest and TransferLeadershipRequest. */
 
-export function encodeNumberedRequest(number: number, call: CallOptions): Uint8Array {
-  return messageCodec.encode('TransferLeadershipRequest', { to: number, call });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeNumberedRequest(bytes: Uint8Array): { readonly number: number; readonly call: Required<CallOptions> } | null {
   const message = messageCodec.decode('TransferLeadershipRequest', bytes);
@@ -17,9 +13,4 @@ export function decodeNumberedRequest(bytes: Uint8Array): { readonly number: num
 /** Encodes a TransferLeadershipResponse. */
 export function encodeNewLeader(leader: number): Uint8Array {
   return messageCodec.encode('TransferLeadershipResponse', { leader });
-}
-
-/** Returns null if the input is malformed. */
-export function decodeNewLeader(bytes: Uint8Array): number | null {
-  return messageCodec.decode('TransferLeadershipResponse', bytes)?.leader ?? null;
 }

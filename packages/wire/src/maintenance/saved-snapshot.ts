@@ -46,10 +46,6 @@ const CHUNK_FIELD = 2;
 /** The number of bytes reserved for a chunk's protobuf tag and length prefix. */
 const CHUNK_FRAME_BYTES = 8;
 
-export function encodeSaveSnapshotRequest(call: CallOptions): Uint8Array {
-  return messageCodec.encode('SaveSnapshotRequest', { call });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeSaveSnapshotRequest(bytes: Uint8Array): Required<CallOptions> | null {
   return messageCodec.decode('SaveSnapshotRequest', bytes)?.call ?? null;

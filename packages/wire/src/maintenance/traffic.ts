@@ -1,6 +1,4 @@
-import { messageCodec } from '../client/message-codec';
-
-/** Codecs for ListTraffic of proto/grove/v1/diagnostics.proto. */
+/** The types of ListTraffic of proto/grove/v1/diagnostics.proto. */
 
 /** The traffic of one client or path. */
 export interface TrafficShare {
@@ -44,13 +42,4 @@ export interface Traffic {
   readonly total: TrafficShare;
   /** The identities with the most delayed and rejected requests, followed by those with the most sessions. Absent if there are none. */
   readonly identities?: readonly IdentityUsage[];
-}
-
-export function encodeTraffic(traffic: Traffic): Uint8Array {
-  return messageCodec.encode('ListTrafficResponse', traffic);
-}
-
-/** Returns null if the input is malformed. */
-export function decodeTraffic(bytes: Uint8Array): Traffic | null {
-  return messageCodec.decode('ListTrafficResponse', bytes);
 }

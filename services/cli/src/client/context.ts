@@ -1,8 +1,10 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect, currentPems } from '@grove/client';
-import type { AuthOptions, GroveClient, PasswordSource, TlsOptions, TokenSource } from '@grove/client';
+import type { GroveClient, TlsOptions } from '@grove/client';
+import { authOfFile, parseAuth, tokenOfFile } from '@grove/client/dist/credential-files';
+import type { TextAuth } from '@grove/client/dist/credential-files';
 import { secretFileMistake } from '@grove/http2';
-import { cleanSetting, isClusterId } from '@grove/wire';
+import { isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { withoutChroot } from './chroot';
 import type { Chrooted } from './chroot';
@@ -13,7 +15,6 @@ import { screenOf } from '../output/screen';
 import type { Screen } from '../output/screen';
 import type { Terminal } from '../output/terminal';
 import { parseEndpoints } from '../input/endpoints';
-import { textOfFile } from '../input/text-file';
 
 /** The client port of a replica with default settings, as in a pod. */
 const defaultReplicaEndpoint = '127.0.0.1:7410';
@@ -54,7 +55,7 @@ export interface Context extends Chrooted {
   readonly hasDefaultTimeout?: boolean;
   /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string; readonly clientName?: string };
-  readonly auth: readonly (AuthOptions | ((TokenSource | PasswordSource) & { readonly credential: () => string }))[];
+  readonly auth: readonly TextAuth[];
   /** The options that make another command reach the same cluster and chroot. They contain file names, but no secrets. */
   readonly connectionArguments: readonly string[];
   /** Like `auth`, but with the lines that --auth-file has now. */
@@ -68,20 +69,13 @@ export interface Context extends Chrooted {
   readonly earlierWrites?: EarlierWrites;
 }
 
-/** Parses `scheme:credential`, such as `digest:user:password`. Error messages never include the credential. */
-export function parseAuth(text: string, option = '--auth'): AuthOptions {
-  // A password can end with a space or a quote, so the text is cleaned only if something precedes the scheme.
-  const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(/^\w/.test(text) ? text : cleanSetting(text)) ?? [];
-  if (scheme === undefined || credential === undefined)
-    throw usageError(
-      `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD)` +
-        (option.includes('-file')
-          ? ''
-          : '. GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces'),
-    );
-  if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
-    throw usageError(`${option} ${scheme}: must be followed by USER:PASSWORD`);
-  return { scheme, credential };
+/** Runs `read`, and reports its failure as a usage error. */
+export function asUsageError<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw usageError(formatError(error));
+  }
 }
 
 /** Reads the file given to a command-line option. `option` names the option in errors. */
@@ -93,47 +87,6 @@ export function bytesOfFile(option: string, file: string): Uint8Array {
   }
 }
 
-/**
- * Returns the credential for --token-file. The file is reread whenever a token is needed, so that tokens can be rotated. It is also read
- * once now, to report a bad path early.
- */
-function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
-  if (tokenFile === undefined) return [];
-  const credential = (): string => cleanSetting(textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`));
-  if (credential() === '') throw usageError(`--token-file: ${tokenFile} is empty`);
-  return [{ scheme: 'bearer', credential }];
-}
-
-/**
- * Returns a function that reads the credentials of --auth-file, so that a running command picks up new ones. While the file is missing or
- * malformed, as during its replacement, the previous content applies. A pipe can be read only once.
- */
-function authOfFile({ authFile }: GlobalOptions, terminal: Pick<Terminal, 'note'>): () => Context['auth'] {
-  let lastValid = authFile === undefined ? [] : readAuthFile(authFile);
-  if (authFile === undefined || !statSync(authFile).isFile()) return () => lastValid;
-  let lastProblem = '';
-  const read = (): readonly AuthOptions[] => {
-    try {
-      lastValid = readAuthFile(authFile);
-      lastProblem = '';
-    } catch (error) {
-      const problem = formatError(error);
-      if (problem !== lastProblem) terminal.note(`grove: ${problem}; using the file's last valid content`);
-      lastProblem = problem;
-    }
-    return lastValid;
-  };
-  // A session asks each of its credentials for the current value, to renew a token or to open a watch stream.
-  const renewable = (entry: AuthOptions, at: number, entries: readonly AuthOptions[]): Context['auth'][number] => {
-    const { scheme } = entry;
-    if (scheme !== 'password' && scheme !== 'digest' && scheme !== 'bearer') return entry;
-    const position = entries.slice(0, at).filter((other) => other.scheme === scheme).length;
-    const credential = (): string => String((read().filter((other) => other.scheme === scheme)[position] ?? entry).credential);
-    return { scheme, credential } as Context['auth'][number];
-  };
-  return () => read().map(renewable);
-}
-
 /** Returns the `user:password` texts that a login would now send for a scheme. */
 export function passwordsOf(
   auth: readonly { readonly scheme: string; readonly credential: unknown }[],
@@ -143,15 +96,6 @@ export function passwordsOf(
     .filter(({ scheme }) => scheme === wanted)
     .map(({ credential }) => (typeof credential === 'function' ? (credential as () => unknown)() : credential))
     .filter((credential) => typeof credential === 'string');
-}
-
-/** Reads one credential per line. Blank lines and whitespace around a line are ignored. */
-function readAuthFile(authFile: string): AuthOptions[] {
-  const source = `--auth-file: ${authFile}`;
-  const lines = textOfFile(bytesOfFile('--auth-file', authFile), source).split(/\r\n?|\n/);
-  const auth = lines.flatMap((line, at) => (line.trim() === '' ? [] : [parseAuth(line.trim(), `${source}, line ${at + 1}`)]));
-  if (auth.length === 0) throw usageError(`${source} is empty; write one SCHEME:CREDENTIAL per line`);
-  return auth;
 }
 
 /** The TLS settings by their JSON. The lines of a shell share an object, and with it the last valid content of the files. */
@@ -171,11 +115,7 @@ function tlsOf(options: GlobalOptions): TlsOptions | null {
   const key = JSON.stringify(tlsOptions);
   const tls = knownTls.get(key) ?? tlsOptions;
   knownTls.set(key, tls);
-  try {
-    currentPems(tls, (part) => `--tls-${part}`);
-  } catch (error) {
-    throw usageError(formatError(error));
-  }
+  asUsageError(() => currentPems(tls, (part) => `--tls-${part}`));
   return tls;
 }
 
@@ -213,7 +153,9 @@ export function newContext(
   }
   const tls = tlsOf(options);
   const { clientName } = options;
-  const [fixedAuth, fileAuth, token] = [options.auth.map((each) => parseAuth(each)), authOfFile(options, terminal), tokenOf(options)];
+  const fixedAuth = asUsageError(() => options.auth.map((each) => parseAuth(each, '--auth')));
+  const fileAuth = asUsageError(() => authOfFile(options.authFile, '--auth-file', (line) => terminal.note(line)));
+  const token = asUsageError(() => tokenOfFile(options.tokenFile, '--token-file'));
   const currentAuth = (): Context['auth'] => [...fixedAuth, ...fileAuth(), ...token];
   return {
     ...parseEndpoints(options.endpoints, options.chroot),

@@ -1,10 +1,9 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
+import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/client/dist/variables';
 import { cleanSetting } from '@grove/wire';
 import { durationIn } from '../input/duration';
 import type { Environment } from './declaration';
-
-const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
 
 /**
  * Creates a repeatable option for credentials. The option's default is the space-separated list of credentials in the environment variable
@@ -13,12 +12,7 @@ const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
 export function credentialsOption(flags: string, description: string, variable: string, environment: Environment): Option {
   return new Option(flags, `${description}; repeatable (env: ${variable}, space-separated)`)
     .argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text])
-    .default(
-      cleanSetting(environment[variable] ?? '')
-        .split(/[ \r\n]/)
-        .filter((each) => each !== ''),
-      'none',
-    );
+    .default(splitCredentials(environment[variable]), 'none');
 }
 
 export function addGlobalOptions(program: Command, environment: Environment): void {
@@ -31,7 +25,7 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
     new Option(
       '--endpoints <host:port,...>',
       'replica addresses, tried in order; if none of the defaults is listening, 127.0.0.1:7410 is used (env: GROVE_ENDPOINTS)',
-    ).default(environment['GROVE_ENDPOINTS'] || defaultEndpoints),
+    ).default(environment['GROVE_ENDPOINTS'] || DEFAULT_ENDPOINTS),
     fromEnvironment(
       '--chroot <path>',
       'make znode paths relative to this znode; can also follow the endpoints, as in host:port/app',

@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, RelayError, localMembers, relayedCalls } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, callsTo, localMembers, relayedCalls } from '@grove/client';
 import type { ClusterMember } from '@grove/client';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, probeFailureOf, type Probe, type Question } from './probe';
-import { directCalls } from './replica-calls';
 
 /** What the configured endpoints have revealed about the cluster. */
 export interface KnownCluster {
@@ -44,7 +43,7 @@ async function probeAdvertised(context: Context, question: Question, cluster: Kn
     const isForeign = error instanceof GroveError && error.code === ErrorCode.WRONGCLUSTER;
     return isForeign ? foreign : { ...failed, silence: probeFailureOf(context, error), error };
   }
-  const result = await (configured ?? probe(context, question, directCalls(endpoint), { endpoint, replica }));
+  const result = await (configured ?? probe(context, question, callsTo(endpoint), { endpoint, replica }));
   return (result.replica ?? replica) === replica ? { ...result, replica } : foreign;
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, localMembers, relayedCalls } from '@grove/client';
+import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls } from '@grove/client';
 import type { ClusterMember } from '@grove/client';
 import { isResponding, type ProbedReplica } from '@grove/diagnosis';
 import { describeMistake } from '../client/connection-error';
@@ -7,7 +7,6 @@ import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, type Probe, type Question } from './probe';
 import { probeMember } from './probe-member';
-import { directCalls } from './replica-calls';
 
 export interface Survey {
   /** The result for each configured endpoint, in order. */
@@ -20,7 +19,7 @@ export interface Survey {
 export async function surveyCluster(context: Context, question: Question): Promise<Survey> {
   const answered: Probe[] = [];
   const probeEndpoint = async (endpoint: string): Promise<Probe> => {
-    const result = await probe(context, question, directCalls(endpoint), { endpoint, replica: null });
+    const result = await probe(context, question, callsTo(endpoint), { endpoint, replica: null });
     if (isResponding(result)) answered.push(result);
     const reason = result.status === null && result.silence?.kind !== 'hangs' ? await describeMistake(context, endpoint) : null;
     if (reason === null || !(result.error instanceof GroveError)) return result;
@@ -72,7 +71,7 @@ export async function probeAllReplicas(context: Context, question: Question = 'e
 
 /** Examines a replica again, by the route on which it has responded. */
 export async function probeAgain(context: Context, { endpoint, replica, via, clientPortFailure }: ProbedReplica): Promise<ProbedReplica> {
-  const calls = via === undefined || replica === null ? directCalls(endpoint) : relayedCalls(via, replica);
+  const calls = via === undefined || replica === null ? callsTo(endpoint) : relayedCalls(via, replica);
   const result = await probe(context, 'examine', calls, { endpoint, replica, ...(via !== undefined && { via }) });
   return clientPortFailure === undefined ? result : { ...result, clientPortFailure };
 }

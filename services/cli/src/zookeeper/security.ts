@@ -1,12 +1,12 @@
 import { createSecureContext } from 'node:tls';
 import { currentPems } from '@grove/client';
-import type { AuthOptions } from '@grove/client';
 import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/access';
 import type { ZooKeeperTls } from '@grove/migration/dist/zookeeper-client/connection';
 import { digestMd5 } from '@grove/migration/dist/zookeeper-client/digest-md5';
 import { gssapi } from '@grove/migration/dist/zookeeper-client/gssapi';
 import type { SaslMechanism } from '@grove/migration/dist/zookeeper-client/sasl';
-import { bytesOfFile, parseAuth } from '../client/context';
+import { parseAuth, readAuthFile } from '@grove/client/dist/credential-files';
+import { asUsageError, bytesOfFile } from '../client/context';
 import { formatError, usageError } from '../errors/cli-error';
 import { pemOfFile, textOfFile } from '../input/text-file';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';
@@ -30,7 +30,10 @@ export interface SecurityOptions {
 
 /** Validates the options and reads their files. */
 export function readSecurity(prefix: ZooKeeperSecurity['prefix'], options: SecurityOptions): ZooKeeperSecurity {
-  const auth = [...options.auth.map((each) => parseAuth(each, `${prefix}-auth`)), ...authOfFile(`${prefix}-auth-file`, options.authFile)];
+  const auth = asUsageError(() => [
+    ...options.auth.map((each) => parseAuth(each, `${prefix}-auth`)),
+    ...(options.authFile === undefined ? [] : readAuthFile(options.authFile, `${prefix}-auth-file`)),
+  ]);
   return { prefix, auth, tls: tlsOf(`${prefix}-tls`, options), sasl: saslOf(`${prefix}-sasl`, options) };
 }
 
@@ -38,13 +41,6 @@ function linesOf(option: string, file: string): string[] {
   return textOfFile(bytesOfFile(option, file), `${option}: ${file}`)
     .split(/\r\n?|\n/)
     .map((line) => line.trim());
-}
-
-function authOfFile(option: string, file: string | undefined): AuthOptions[] {
-  if (file === undefined) return [];
-  const auth = linesOf(option, file).flatMap((line, at) => (line === '' ? [] : [parseAuth(line, `${option}: ${file}, line ${at + 1}`)]));
-  if (auth.length === 0) throw usageError(`${option}: ${file} is empty; write one SCHEME:CREDENTIAL per line`);
-  return auth;
 }
 
 function tlsOf(option: string, { tls, tlsCa, tlsCert, tlsKey, tlsServerName }: SecurityOptions): ZooKeeperTls | null {

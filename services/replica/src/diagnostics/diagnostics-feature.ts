@@ -4,8 +4,7 @@ import {
   decodeListSessionsRequest,
   decodeNumberedRequest,
   encodeExamination,
-  encodeSessionsPage,
-  encodeTraffic,
+  messageCodec,
 } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
 import { route, whenPermitted } from '../grpc/unary-method';
@@ -35,10 +34,14 @@ export class DiagnosticsFeature implements ReplicaFeature {
     peers.serveRelay(relay.fromPeer);
     clients.addRoutes('grove.v1.DiagnosticsService', {
       ListSessions: route(decodeListSessionsRequest, ({ call, query }, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () => reply.ok(encodeSessionsPage(diagnosis.sessions(query)))),
+        whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () =>
+          reply.ok(messageCodec.encode('ListSessionsResponse', diagnosis.sessions(query))),
+        ),
       ),
       ListTraffic: route(decodeNumberedRequest, ({ call, number }, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () => reply.ok(encodeTraffic(diagnosis.traffic(number)))),
+        whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () =>
+          reply.ok(messageCodec.encode('ListTrafficResponse', diagnosis.traffic(number))),
+        ),
       ),
       // The requests of Examine and RecordBackup have the same single field as ListMembersRequest.
       Examine: route(decodeListMembersRequest, (call, reply, caller) =>

@@ -10,7 +10,6 @@ import {
   decodeSaveSnapshotRequest,
   decodeSavedSnapshotPart,
   encodeCloseSessionResponse,
-  encodeImportStateResponse,
   encodeKeepAliveResponse,
   encodeMembership,
   encodeNewLeader,
@@ -19,6 +18,7 @@ import {
   encodeServerInfo,
   encodeStatusResponse,
   isEmptyRequest,
+  messageCodec,
 } from '@grove/wire';
 import { statusReport } from '../process/status-report';
 import { version } from '../version';
@@ -73,7 +73,7 @@ export function maintenanceRoutes(engine: EngineApi, { maxFrameBytes }: EngineOp
     ImportState: route(
       decodeImportBatch,
       ({ call, batch }, reply, caller) => {
-        const done = respond(reply, ({ zxid }: { readonly zxid: number }) => encodeImportStateResponse(zxid));
+        const done = respond(reply, ({ zxid }: { readonly zxid: number }) => messageCodec.encode('ImportStateResponse', { zxid }));
         engine.importState({ ...call, caller }, batch, done);
       },
       maxFrameBytes + IMPORT_EXTRA_BYTES,

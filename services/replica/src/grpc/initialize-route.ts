@@ -1,12 +1,13 @@
 import type { EngineApi } from '@grove/engine';
-import { decodeListMembersRequest, encodeInitializeResponse, ErrorCode } from '@grove/wire';
+import { decodeListMembersRequest, ErrorCode, messageCodec } from '@grove/wire';
 import { refuse, route, whenPermitted, type UnaryRoutes } from './unary-method';
 
 /** Implements InitializeCluster. A call that fails leaves no permission behind, so no cluster appears later by surprise. */
 export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
   // The request has the same single field as ListMembersRequest.
   return route(decodeListMembersRequest, (call, reply, caller) => {
-    if (engine.lineage !== null || engine.hasFoundCluster) return reply.ok(encodeInitializeResponse(false));
+    if (engine.lineage !== null || engine.hasFoundCluster)
+      return reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: false }));
     whenPermitted(engine, { ...call, caller }, 'initializeCluster', reply, () => {
       const missing = engine.missingInitialMembers.map(({ id, peerAddress }) => `replica ${id} (${peerAddress})`).join(', ');
       if (engine.incarnation === '') return refuse(reply, { code: ErrorCode.CONNECTIONLOSS, message: 'this replica is still starting' });
@@ -15,7 +16,7 @@ export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
         return refuse(reply, { code: ErrorCode.NEWCONFIGNOQUORUM, message });
       }
       const message = engine.initialize();
-      if (message === null) reply.ok(encodeInitializeResponse(true));
+      if (message === null) reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: true }));
       else refuse(reply, { code: ErrorCode.BADARGUMENTS, message });
     });
   });

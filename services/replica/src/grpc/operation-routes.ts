@@ -15,38 +15,12 @@ export function operationRoutes(engine: EngineApi): UnaryRoutes {
 function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
   return {
     handle: (request, reply, caller) => {
-      const call = splitUnary(kind, request);
+      const call = splitUnary(kind, request, caller);
       if (call === null) {
         reply.malformed();
         return;
       }
-      // A spread that adds a property is slower than this literal, and makes later accesses to its result slower too.
-      const {
-        operation,
-        sessionId,
-        sessionSecret,
-        linearizable,
-        minZxid,
-        requestId,
-        credentials,
-        allowReadOnly,
-        zxidBeforeFirstAttempt,
-        lockSessionId,
-      } = call;
-      const options = {
-        operation,
-        sessionId,
-        sessionSecret,
-        linearizable,
-        minZxid,
-        requestId,
-        credentials,
-        allowReadOnly,
-        zxidBeforeFirstAttempt,
-        lockSessionId,
-        caller,
-      };
-      engine.call(options, (responseBytes) => {
+      engine.call(call, (responseBytes) => {
         const response = answerToUnaryResponse(kind, responseBytes);
         if (response === null)
           reply.failed({ code: ErrorCode.OUTCOMEUNKNOWN, message: "failed to decode the operation's result", path: pathOf(kind, request) });

@@ -6,8 +6,8 @@ import {
   encodeSavedSnapshotChunk,
   encodeSavedSnapshotEnd,
   encodeSavedSnapshotHeader,
-  encodeSaveSnapshotRequest,
   ErrorCode,
+  messageCodec,
   GrpcStatus,
   type SavedSnapshotHeader,
 } from '@grove/wire';
@@ -19,12 +19,14 @@ import { ClientServer } from './client-server';
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const MIB = 1024 * 1024;
-const request = encodeSaveSnapshotRequest({
-  sessionId: 5,
-  sessionSecret: Buffer.from('secret'),
-  linearizable: false,
-  minZxid: 0,
-  credentials: [{ scheme: 'digest', credential: Buffer.from('super:secret') }],
+const request = messageCodec.encode('SaveSnapshotRequest', {
+  call: {
+    sessionId: 5,
+    sessionSecret: Buffer.from('secret'),
+    linearizable: false,
+    minZxid: 0,
+    credentials: [{ scheme: 'digest', credential: Buffer.from('super:secret') }],
+  },
 });
 const header: SavedSnapshotHeader = {
   zxid: 7,

@@ -1,5 +1,5 @@
 import type { EngineApi } from '@grove/engine';
-import { ErrorCode, decodeTerminateSessionRequest, encodeTerminateSessionResponse } from '@grove/wire';
+import { ErrorCode, messageCodec } from '@grove/wire';
 import { inActiveScope } from '../process/fault-scope';
 import { refuse, route, whenPermitted, type UnaryRoute } from './unary-method';
 
@@ -7,19 +7,22 @@ const POLL_MS = 100;
 
 /** Closes a session, and by default responds after it has ended. */
 export function terminateSessionRoute(engine: EngineApi): UnaryRoute {
-  return route(decodeTerminateSessionRequest, ({ call, sessionId, force, noWait }, reply, caller) => {
-    const attempt = (isFirst: boolean): void =>
-      engine.terminateSession(sessionId, force, (result) => {
-        if (!result.ok && (isFirst || result.code !== ErrorCode.SESSIONEXPIRED)) return refuse(reply, result);
-        const waitMs = result.ok ? result.value.waitMs : 0;
-        if (waitMs === 0 || noWait) reply.ok(encodeTerminateSessionResponse({ waitMs }));
-        else
-          setTimeout(
-            inActiveScope(() => attempt(false)),
-            POLL_MS,
-          ).unref();
-      });
-    if (sessionId < 1) reply.failed({ code: ErrorCode.BADARGUMENTS, message: 'session_id must be positive' });
-    else whenPermitted(engine, { ...call, caller }, 'terminateSession', reply, () => attempt(true));
-  });
+  return route(
+    (bytes: Uint8Array) => messageCodec.decode('TerminateSessionRequest', bytes),
+    ({ call, sessionId, force, noWait }, reply, caller) => {
+      const attempt = (isFirst: boolean): void =>
+        engine.terminateSession(sessionId, force, (result) => {
+          if (!result.ok && (isFirst || result.code !== ErrorCode.SESSIONEXPIRED)) return refuse(reply, result);
+          const waitMs = result.ok ? result.value.waitMs : 0;
+          if (waitMs === 0 || noWait) reply.ok(messageCodec.encode('TerminateSessionResponse', { waitMs }));
+          else
+            setTimeout(
+              inActiveScope(() => attempt(false)),
+              POLL_MS,
+            ).unref();
+        });
+      if (sessionId < 1) reply.failed({ code: ErrorCode.BADARGUMENTS, message: 'session_id must be positive' });
+      else whenPermitted(engine, { ...call, caller }, 'terminateSession', reply, () => attempt(true));
+    },
+  );
 }

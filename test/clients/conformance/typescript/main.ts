@@ -1,9 +1,7 @@
 /** The conformance driver for the TypeScript client. See ../README.md. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Auth } from '@grove/client';
-import { connectRecipes, type Recipes, type RecipesOptions } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/recipes';
 import type { ConnectArguments, HandleResults } from '../protocol';
 import { coordinationHandlers } from './coordination';
 import { reportOf, send, type Call } from './messages';
@@ -31,20 +29,10 @@ const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<un
   close: (_, { grove }) => grove.close(),
 };
 
-/** Returns the options that the other clients take from the environment. */
-function environmentOptions(): Pick<RecipesOptions, 'endpoints' | 'auth'> {
-  const { GROVE_ENDPOINTS: endpoints = '', GROVE_AUTH_FILE: authFile, GROVE_TOKEN_FILE: tokenFile } = process.env;
-  const read = (file: string): string => readFileSync(file, 'utf8').trim();
-  const auth: Auth[] = [];
-  if (authFile !== undefined) auth.push({ scheme: 'password', credential: () => read(authFile).replace(/^password:/, '') });
-  if (tokenFile !== undefined) auth.push({ scheme: 'bearer', credential: () => read(tokenFile) });
-  return { endpoints, auth };
-}
-
-function connect({ user, password = '', token, ...options }: ConnectArguments): Promise<Recipes> {
+function connect({ user, password = '', token, endpoints, ...options }: ConnectArguments): Promise<Recipes> {
   return connectRecipes({
     ...options,
-    ...(options.endpoints.length === 0 && environmentOptions()),
+    ...(endpoints.length > 0 && { endpoints }),
     ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),
     ...(token !== undefined && { auth: [{ scheme: 'bearer', credential: token }] }),
   });

@@ -1,7 +1,5 @@
 import { spawn } from 'node:child_process';
-import { currentPems } from '@grove/client';
 import { ConsoleError, startConsole } from '@grove/console';
-import { dialOptions } from '@grove/http2';
 import { describeMistakes } from '../../client/connection-error';
 import type { Context } from '../../client/context';
 import { pinCluster } from '../../client/resolve-cluster';
@@ -16,10 +14,7 @@ interface ConsoleCommandOptions {
 export async function serveConsole(context: Context, { port, open }: ConsoleCommandOptions): Promise<void> {
   // Pin even a single endpoint, because a tunnel on that port may later lead to another cluster.
   const { endpoints, auth, connection, terminal } = context.connection.clusterId === undefined ? await pinCluster(context) : context;
-  const { tls, ...cluster } = connection;
-  const currentTls = tls && { tls: () => ({ ...tls, ...currentPems(tls) }) };
-  const { lookup } = dialOptions();
-  const running = await startConsole({ port, endpoints, auth, lookup, ...cluster, ...currentTls }).catch((error: unknown) => {
+  const running = await startConsole({ port, endpoints, auth, ...connection }).catch((error: unknown) => {
     throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });
   terminal.out(`${running.url}\n`);

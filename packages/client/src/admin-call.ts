@@ -1,0 +1,111 @@
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { ErrorCode } from '@grove/wire';
+import type { CallOptions, RelayedMethod } from '@grove/wire';
+import { abortedWriteError } from './aborted-write';
+import { checkOptions, numberOf } from './argument-checks';
+import type { Auth } from './client-options';
+import { credentialsWithin } from './credential-deadline';
+import { asBuffer, openChannel } from './grpc-channel';
+import { unaryTypes } from './option-types';
+import { GroveError } from './session';
+import { pinnedCluster } from './session/cluster-mismatch-error';
+import { brandError } from './session/error-brand';
+import { callUnary, wellFormed } from './stub-calls';
+import type { Replica } from './stub-calls';
+import { stubOf } from './stubs';
+import type { FieldsOf, Method, RequestOf, ResponseOf } from './stubs';
+import { channelCredentials } from './tls';
+import type { TlsOptions } from './tls';
+
+/** Options for calls that need no session. */
+export interface UnaryOptions {
+  /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents a different default. */
+  readonly timeoutMs?: number;
+  /** The ID of the cluster that the call is for, a UUID. A replica of another cluster rejects the call. Default: any cluster. */
+  readonly clusterId?: string | null;
+  /**
+   * Aborts the call, which rejects with the signal's reason. A change that was already sent may still take effect, so its call rejects
+   * with OUTCOMEUNKNOWN instead.
+   */
+  readonly signal?: AbortSignal;
+  /** TLS settings. Default: plaintext. */
+  readonly tls?: TlsOptions;
+  /** grpc-js channel credentials, as an alternative to `tls`. */
+  readonly credentials?: ChannelCredentials;
+}
+
+/** Options for authenticated membership, maintenance and diagnostic calls. */
+export interface MembershipOptions extends UnaryOptions {
+  /**
+   * Credentials for the call. Changing the membership requires superuser credentials, unless the connection is already authenticated as a
+   * superuser. Default: none.
+   */
+  readonly auth?: readonly Auth[];
+}
+
+/**
+ * Thrown if the relaying replica responded, but the member did not. The code is CONNECTIONLOSS if the member is unreachable,
+ * OPERATIONTIMEOUT if it did not respond in time, and UNIMPLEMENTED if the request cannot be relayed to it.
+ */
+export class RelayError extends GroveError {}
+brandError(RelayError, 'RelayError');
+
+const failureCodes = {
+  unreachable: ErrorCode.CONNECTIONLOSS,
+  timeout: ErrorCode.OPERATIONTIMEOUT,
+  unsupported: ErrorCode.UNIMPLEMENTED,
+} as const;
+
+export const ANSWER_MS = 5_000;
+
+/** The calls that may still take effect after an abort. */
+const CHANGES: readonly Method[] = ['InitializeCluster', 'TransferLeadership', 'TerminateSession'];
+
+/** The replica at an endpoint, or the member to which that replica relays. */
+export type Destination = string | { readonly endpoint: string; readonly member: number };
+
+/** Makes one call on its own connection. The time limit also covers the wait for token sources. */
+export async function adminCall<M extends Method>(
+  destination: Destination,
+  method: M,
+  fields: FieldsOf<M>,
+  options: MembershipOptions = {},
+  call: Partial<CallOptions> = {},
+): Promise<ResponseOf<M>> {
+  checkOptions(options, unaryTypes);
+  const { endpoint, member } = typeof destination === 'string' ? { endpoint: destination, member: null } : destination;
+  const { signal } = options;
+  // These two requests have no field for credentials, so they do not wait for a token source.
+  const auth = method === 'Status' || method === 'GetServerInfo' ? [] : options.auth;
+  const timeoutMs = numberOf(options.timeoutMs ?? ANSWER_MS);
+  const deadlineMs = Date.now() + timeoutMs;
+  const request = { fields, call: { ...call, credentials: await credentialsWithin(auth, timeoutMs, signal) } };
+  signal?.throwIfAborted();
+  const cluster = pinnedCluster(options.clusterId);
+  const replica = { endpoint, cluster, signal, channel: openChannel(endpoint, channelCredentials(options)) };
+  try {
+    return await (member === null
+      ? callUnary(replica, stubOf(method), request, deadlineMs)
+      : relay(replica, member, method, request, deadlineMs));
+  } catch (error) {
+    throw CHANGES.includes(method) && signal?.aborted === true && error === signal.reason ? abortedWriteError('', signal) : error;
+  } finally {
+    replica.channel.close();
+  }
+}
+
+/** Calls `member` through `replica`. `method` must be one that RelayRequest can carry. */
+export async function relay<M extends Method>(
+  replica: Replica,
+  member: number,
+  method: M,
+  request: RequestOf<M>,
+  deadlineMs: number,
+): Promise<ResponseOf<M>> {
+  const { requestSerialize, responseDeserialize } = stubOf(method).definition;
+  const fields = { replica: member, method: method as RelayedMethod, request: requestSerialize(request) };
+  const outcome = await callUnary(replica, stubOf('Relay'), { fields }, deadlineMs);
+  if ('failure' in outcome) throw new RelayError(failureCodes[outcome.failure.kind], '', outcome.failure.reason);
+  if (outcome.method !== method) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', `${replica.endpoint} relayed another method`);
+  return wellFormed(responseDeserialize(asBuffer(outcome.response)), replica);
+}

@@ -1,0 +1,16 @@
+import type { Client } from '@grpc/grpc-js';
+import { callUnary } from '@grove/client/dist/stub-calls';
+import { encodedStub } from '@grove/client/dist/stubs';
+
+/** Makes one unary call with an encoded request, and leaves the channel open. `path` is `/SERVICE/METHOD`. */
+export function unaryCall<T>(
+  channel: Client,
+  endpoint: string,
+  path: string,
+  request: Uint8Array,
+  decode: (bytes: Uint8Array) => T | null,
+  timeoutMs = 5_000,
+): Promise<T> {
+  const [, service = '', method = ''] = path.split('/');
+  return callUnary({ channel, endpoint, cluster: null }, encodedStub(service, method, decode), request, Date.now() + timeoutMs);
+}
