@@ -129,13 +129,13 @@ export class Participant {
     if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP, ErrorCode.SESSIONEXPIRED].includes(answer.code)) fail(answer);
   }
 
-  /** Deletes the caller's znode and its `others`. Returns false if one of them has changed meanwhile. */
+  /** Deletes the caller's znode and its `others`, which needs no permission. Returns false if one of them has changed meanwhile. */
   *leave(node: Stat, others: readonly string[] = []): Task<boolean> {
     const session = this.sessionOf(node);
     if (this.own !== undefined) {
       const paths = [this.znode, ...others].filter((path) => this.peek(path) !== null);
       return yield* this.tryWrite(
-        paths.map((path) => ({ type: 'delete', path, version: null, expectedMzxid: node.mzxid })),
+        paths.map((path) => ({ type: 'delete', path, version: null, expectedMzxid: node.mzxid, asOwner: true })),
         node,
       );
     }

@@ -153,6 +153,17 @@ describe("in the caller's own session", () => {
     expect(world.take(3)).toMatchObject({ text: 'a', attempt: 2 });
   });
 
+  test('a release returns the item although the worker may no longer delete', () => {
+    const call = openSession();
+    world.put('a');
+    const item = world.take(1, { call });
+    const acl = [{ rights: 1, identity: { scheme: 'world', id: 'anyone' } }];
+    for (const name of ['line', 'taken']) world.do({ type: 'setAcl', path: `${path}/${name}`, acl, aversion: null });
+    world.call(2, 'ReleaseItem', item);
+    world.cluster.clock.run(100);
+    expect(['line', 'taken'].flatMap((name) => world.children(`${path}/${name}`))).toEqual([]);
+  });
+
   test.each(['TakeItem', 'ReleaseItem'] as const)('%s without that session is refused', (method) => {
     world.put('a');
     const item = world.take(1, { call: openSession() });
