@@ -94,8 +94,50 @@ def test_an_item_stays_in_the_queue_if_its_claim_is_lost(client: Client) -> None
     queue.put("a")
     with pytest.raises(LockLostError), queue.take() as item:
         client.delete(item.znode)
-    with queue.take(timeout=10) as item:
-        assert (item.text, item.attempt) == ("a", 2)
+    item = queue.take(timeout=10)
+    assert (item.text, item.attempt) == ("a", 2)
+    client.delete(item.znode)
+    assert item.wait_lost(10)
+    eventually(lambda: not client.children("/q/line"))
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+def test_a_claim_whose_response_is_lost_is_received_or_returned(
+    client: Client, proxy: Proxy, is_cancelled: bool
+) -> None:
+    async def main() -> None:
+        async with aio.connect(proxy.endpoint) as remote:
+            taking = asyncio.create_task(remote.queue("/q").take())
+            await asyncio.to_thread(eventually, lambda: client.exists("/q/line") and client.children("/q/line"))
+            proxy.drop_responses()
+            client.queue("/q").put("a")
+            if is_cancelled:
+                taking.cancel()
+            async with await (remote.queue("/q").take(timeout=20) if is_cancelled else taking) as item:
+                assert (item.text, item.attempt) == ("a", 1)
+
+    asyncio.run(main())
+    assert (client.queue("/q").size(), client.children("/q/line")) == (0, [])
+
+
+def test_a_waiting_worker_continues_without_its_znode(client: Client) -> None:
+    with ThreadPoolExecutor() as pool:
+        taking = pool.submit(client.queue("/q").take)
+        eventually(lambda: client.exists("/q/line") and client.children("/q/line"))
+        client.delete("/q/line", subtree=True)
+        client.queue("/q").put("a")
+        assert taking.result(20).text == "a"
+
+
+def test_a_completion_follows_the_pipelined_writes_under_a_chroot(client: Client, grove_replica: Replica) -> None:
+    with connect(grove_replica.endpoints, chroot="/app") as rooted:
+        rooted.queue("/q").put("a")
+        with rooted.queue("/q").take() as item:
+            assert item.znode == "/q/taken/entry-100-0000000000"
+            writes = [rooted.pipeline.put("/n", bytes(10_000)) for _ in range(300)]
+        entries = client.exists("/app/q/entries")
+        assert entries is not None
+        assert (entries.num_children, entries.pzxid > writes[-1].result().zxid) == (0, True)
 
 
 def test_concurrent_workers_take_each_item_once(client: Client) -> None:

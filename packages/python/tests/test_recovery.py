@@ -18,6 +18,7 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Acl, AuthFailedError, Client, Identity, NoAuthError, Permission, State, connect
+from grovekeeper._recipes.recipe import Recipe
 from grovekeeper.testing import Replica, start_replica
 
 from proxy import Proxy
@@ -212,7 +213,11 @@ def test_a_refusal_fails_only_a_call_that_has_not_begun_to_wait(
     with ThreadPoolExecutor() as pool, connect(operator.endpoints, user="ann", password="first") as client:
         watch, member = client.watch("/t/w"), pool.submit(client.double_barrier, "/t/d", 2)
         waiting = pool.submit(client.lock, "/t/l", timeout=3)
-        eventually(lambda: len(client._connection.main.core.watches._all()) == 3)
+        eventually(lambda: len(client._connection.main.core.watches._all()) == 2)
+        eventually(
+            lambda: all(each.is_established for each in list(client._connection.resources) if isinstance(each, Recipe))
+        )
+        operator.await_children("/t/d", 1)
         client.sync()
         operator.set_policy(has_access=False)
         operator.client.create("/t/w")
@@ -223,6 +228,7 @@ def test_a_refusal_fails_only_a_call_that_has_not_begun_to_wait(
         operator.await_children("/t/l", 1)
         with pytest.raises(grovekeeper.WaitTimeoutError, match="NOAUTH"):
             waiting.result(10)
+        operator.await_children("/t/d", 0)
         assert caplog.text.count("cannot wait at '/t/d'") == 1
         operator.set_policy()
         assert watch.next(10).type == "created"

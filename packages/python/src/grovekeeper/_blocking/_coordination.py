@@ -10,13 +10,12 @@ from .. import op
 from .._arguments import checked_int, checked_wait
 from .._core.connection import Connection
 from .._errors import GroveError, NoNodeError
-from .._recipes.barriers import DeletionWait, MemberKeeper, raise_barrier
+from .._recipes.barriers import DeletionWait, DepartureWait, MemberKeeper, raise_barrier
 from .._recipes.queue import ClaimKeeper
-from .._recipes.queue_rules import entry_prefix
 from .._recipes.znodes import child_of
 from .._types import Data, Stat, _Decodable
-from ._bridge import opener, wait, wait_for_cleanup
-from ._handles import ABORT_WAIT, Handle, Lock
+from ._bridge import opener, wait
+from ._handles import Handle, Lock
 from ._tree import Tree
 
 _MAX_DELAY = 1e10
@@ -40,12 +39,12 @@ class QueueItem(Lock, _Decodable):
     @property
     def data(self) -> bytes:
         """The data of the item."""
-        return self._resource.data
+        return self._resource.item.data
 
     @property
     def attempt(self) -> int:
         """The number of this attempt, from 1. Attempts whose worker crashed count, but those of kazoo do not."""
-        return self._resource.attempts.started
+        return self._resource.item.attempt
 
     def _bytes(self) -> bytes:
         return self.data
@@ -54,7 +53,7 @@ class QueueItem(Lock, _Decodable):
         if succeeded and self.held:
             wait(self._scope.shielded(self._resource.complete()))
         else:
-            wait_for_cleanup(self._scope.shielded(self._resource.give_back(ABORT_WAIT)))
+            super()._remove(succeeded=False)
 
 
 class Queue:
@@ -70,7 +69,7 @@ class Queue:
         """Adds an item, which becomes available after `delay` seconds. Lower priorities, from 0 to 999, come first."""
         if not 0 <= checked_int("priority", priority) <= 999:
             raise ValueError(f"priority must be from 0 to 999, not {priority}")
-        name, delay_ms = entry_prefix(priority), math.ceil(_checked_delay("delay", delay) * 1000)
+        name, delay_ms = f"entry-{priority:03}-", math.ceil(_checked_delay("delay", delay) * 1000)
         path = child_of(self.path, f"delayed/{name}{delay_ms}ms-" if delay_ms else f"entries/{name}")
         self._tree.create(path, data, sequential=True, parents=True, timeout=timeout)
 
@@ -117,7 +116,7 @@ class Barrier:
 
     def wait(self, timeout: float | None = None) -> None:
         """Returns once the barrier does not exist. Raises WaitTimeoutError after `timeout` seconds."""
-        _await_deletions(DeletionWait(self._connection, self.path, checked_wait(timeout), [self.path]))
+        _await_deletions(DeletionWait(self._connection, self.path, checked_wait(timeout)))
 
 
 class Membership(Lock):
@@ -133,9 +132,7 @@ class Membership(Lock):
         keeper, was_held = self._resource, self.held
         super()._release(succeeded)
         if succeeded and was_held and not self._scope.detached and keeper.loss() is None:
-            departures = DeletionWait(keeper.connection, self.path, keeper.wait_limit, keeper.members)
-            departures.is_established = True
-            _await_deletions(departures)
+            _await_deletions(DepartureWait(keeper))
 
 
 def _await_deletions(deletions: DeletionWait) -> None:

@@ -21,7 +21,7 @@ from .exchange import Exchange, exchange_factory
 from .keep_alive import keep_alive
 from .link import Link
 from .mistakes import await_mistakes, find_mistakes
-from .owned_node import OwnedNode, OwnedNodes
+from .owned_node import OwnedNodes
 from .retries import UNAVAILABLE
 from .runtime import done_within, log, now
 from .session_stream import SessionStream
@@ -195,11 +195,9 @@ class Connection(Cluster):
         exchange.needs_leader = needs_leader
         return await self.send(exchange)
 
-    async def write(self, request: pb.Request, path: str, deadline: float, node: OwnedNode | None = None) -> pb.Answer:
-        """Writes on behalf of a recipe, whatever locks are held. With `node`, only that node's session sends it."""
-        exchange = self.new_exchange(self.main if node is None else self.owner, request, path, True, deadline)
-        exchange.parts = [path] * len(request.multi.parts)
-        return await self.send(exchange, node)
+    async def write(self, request: pb.Request, path: str, deadline: float) -> pb.Answer:
+        """Writes on behalf of a recipe, whatever locks are held."""
+        return await self.send(self.new_exchange(self.main, request, path, True, deadline))
 
     def start_catch_up(self, deadline: float) -> Exchange | None:
         """Safe in any thread. Returns a read after which watches and caches show all that the client has seen.
@@ -219,9 +217,9 @@ class Connection(Cluster):
             if not await read.await_retry():
                 return
 
-    async def send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
+    async def send(self, exchange: Exchange) -> pb.Answer:
         while True:
-            exchange.stream.submit(exchange if node is None else node.bind(exchange))
+            exchange.stream.submit(exchange)
             try:
                 await exchange.future()
             except asyncio.CancelledError:

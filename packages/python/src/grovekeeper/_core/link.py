@@ -48,6 +48,7 @@ _POLL_INTERVAL = 0.25
 
 
 _HISTORY_METHODS = ("GetHistoryInfo", "ListChanges", "ReadAt", "Diff", "Restore", "PurgeHistory")
+_RECIPE_METHODS = ("TakeItem", "CompleteItem", "ReleaseItem", "EnterBarrier", "LeaveBarrier")
 
 
 class StreamEndedError(ConnectionLossError):
@@ -55,7 +56,8 @@ class StreamEndedError(ConnectionLossError):
 
 
 def _method_path(method: str) -> str:
-    return f"/grove.v1.{'History' if method in _HISTORY_METHODS else 'Coordination'}Service/{method}"
+    service = "History" if method in _HISTORY_METHODS else "Recipe" if method in _RECIPE_METHODS else "Coordination"
+    return f"/grove.v1.{service}Service/{method}"
 
 
 async def _first(futures: list[asyncio.Future[Any]], seconds: float) -> None:

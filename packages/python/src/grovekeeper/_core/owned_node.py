@@ -17,7 +17,7 @@ from .session_stream import SessionStream
 
 RELEASED = "it was released"
 DELETED = "its lock node was deleted"
-_MAX_REMOVAL_PAUSE = 10.0
+MAX_REMOVAL_PAUSE = 10.0
 
 
 class OwnedNodes:
@@ -56,8 +56,10 @@ class OwnedNodes:
 class OwnedNode:
     """Unless a method says otherwise, it is safe in any thread and in a signal handler, because it takes no lock."""
 
-    def __init__(self, nodes: OwnedNodes, request: pb.Request, path: str, on_end: Callable[[], None]) -> None:
-        """`request` is a create, or a multi that starts with one. `on_end` must be safe in any thread."""
+    creation: Exchange
+
+    def __init__(self, nodes: OwnedNodes, on_end: Callable[[], None]) -> None:
+        """`on_end` must be safe in any thread."""
         self._nodes = nodes
         self._cluster = nodes.cluster
         self._session = nodes.stream.core
@@ -79,11 +81,11 @@ class OwnedNode:
         self._is_gone = False
         self._first_removal = threading.Lock()
         self._write: Exchange | None = None
-        # A create that was sent is never given up, because only its answer has the name of the znode.
-        self.creation = nodes.new_exchange(nodes.stream, request, path, True, math.inf)
-        self.creation.on_finish = self._on_created
 
-    def create(self) -> None:
+    def create(self, request: pb.Request, path: str) -> None:
+        # A create that was sent is never given up, because only its answer has the name of the znode.
+        self.creation = self._nodes.new_exchange(self._nodes.stream, request, path, True, math.inf)
+        self.creation.on_finish = self._on_created
         self._nodes.stream.submit(self.creation)
 
     def end_reason(self) -> str | None:
@@ -109,13 +111,6 @@ class OwnedNode:
             self._cluster.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
             self._delete(0.125, self.is_granted)
-
-    def bind(self, write: Exchange) -> Exchange:
-        """Keeps a write from being sent in a later session, where the path can belong to another client."""
-        self._write = write
-        if self._is_gone:
-            write.finish(None, SessionExpiredError())
-        return write
 
     def forget(self, reason: str) -> None:
         """Records that the znode does not exist. Requires the mutex."""
@@ -146,9 +141,8 @@ class OwnedNode:
         if answer is None or answer.code or self._session.is_retiring:
             self.forget("it was not created")
             return
-        created = answer.multi.results[0].create if answer.HasField("multi") else answer.create
         self._nodes.owned.add(self)
-        self.token, self.znode = created.stat.czxid, created.path
+        self.token, self.znode = answer.create.stat.czxid, answer.create.path
         if self.is_unwanted:
             self._cluster.scope.call_soon(self.remove)
 
@@ -176,7 +170,9 @@ class OwnedNode:
                 self._cluster.scope.call_soon(lambda: self._retry_deletion(answer, pause))
 
         deletion.on_finish = on_finish
-        if not self.bind(deletion).finished:
+        # `forget` withdraws the deletion, because the path can belong to another client in a later session.
+        self._write = deletion
+        if not self._is_gone:
             self._nodes.stream.submit(deletion)
 
     def _delete_unless_replaced(self, pause: float) -> None:
@@ -196,4 +192,4 @@ class OwnedNode:
 
     def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
         delay = max(pause, refusal.retry_after_ms / 1000)
-        asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, _MAX_REMOVAL_PAUSE))
+        asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, MAX_REMOVAL_PAUSE))

@@ -35,6 +35,10 @@ _IDLE_RETRY_INTERVAL = 4.0
 class SessionStream:
     """Frames are built in gRPC's sending thread and handled in a receiving thread, both under `cluster.mutex`."""
 
+    link: Link
+    failure: asyncio.Future[GroveError]
+    """The link of the latest connection, and why that connection has ended."""
+
     def __init__(self, cluster: Cluster, timeout: float, renewable: bool, requests: Queue | None = None) -> None:
         self._cluster = cluster
         self._renewable = renewable
@@ -49,7 +53,6 @@ class SessionStream:
         self.close_after = -math.inf
         """The time before which a replaced session is not closed, unless the client is."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
-        self._failure: asyncio.Future[GroveError] | None = None
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
@@ -236,8 +239,7 @@ class SessionStream:
                     self._set_renewal(core.needs_renewal_everywhere(self._renewal is not None, now()))
                     core.tick(now())
             except GroveError as error:
-                if self._failure is not None:
-                    resolve(self._failure, error)
+                resolve(self.failure, error)
             else:
                 if (self._keep_alive is None or self._keep_alive.done()) and core.needs_keep_alive(now()):
                     self._keep_alive = asyncio.create_task(keep_alive(cluster, core))
@@ -272,7 +274,8 @@ class SessionStream:
         if token is not None and core.id and token.isascii() and token.isprintable():
             # A session whose token has expired can be resumed only with a new one.
             metadata += (("authorization", f"Bearer {token}"),)
-        failure = self._failure = asyncio.get_running_loop().create_future()
+        failure = self.failure = asyncio.get_running_loop().create_future()
+        self.link = link
         with cluster.mutex:
             wakeups = self._wakeups = queue.SimpleQueue()
             core.set_credentials(cluster.credentials.others.value)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import Any
 
 import grpc
 
@@ -24,14 +25,21 @@ class PeerPortError(errors.UnimplementedError):
     """The call was sent to a peer port. Another endpoint can still serve it."""
 
 
+class FinalOutcomeUnknownError(errors.OutcomeUnknownError):
+    """The cluster no longer knows the outcome of the write, so a retry cannot help."""
+
+
 def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:
     message = failure.details() or ""
-    for key, value in failure.trailing_metadata() or ():  # type: ignore[misc]
-        if key == "grpc-status-details-bin":  # type: ignore[has-type]
-            error = _from_details(status_pb2.Status.FromString(value), message, path)  # type: ignore[has-type]
+    trailers: Any = failure.trailing_metadata() or ()
+    for key, value in trailers:
+        if key == "grpc-status-details-bin":
+            error = _from_details(status_pb2.Status.FromString(value), message, path)
+            if isinstance(error, errors.OutcomeUnknownError) and "grove-retry-after-ms" not in dict(trailers):
+                return FinalOutcomeUnknownError(error.detail, error.path)
             if error is not None:
                 return error
-        elif (key, value) == ("grove-cause", "PEER_PORT"):  # type: ignore[has-type]
+        elif (key, value) == ("grove-cause", "PEER_PORT"):
             return PeerPortError(f"{endpoint}: {message}", path)
     detail = f"{endpoint}: {message}"
     match failure.code():

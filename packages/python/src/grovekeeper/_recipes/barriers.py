@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import contextlib
-import json
-import math
-from functools import partial
+import uuid
 
 from .._core.connection import Connection
-from .._errors import BadVersionError, NodeExistsError, NoNodeError
+from .._errors import NodeExistsError, NoNodeError
 from .._proto import coordination_pb2 as pb
+from .._proto import recipe_pb2
 from .._session.watches import parent_of
 from .changes import Changes
-from .recipe import HoldKeeper, Recipe
-from .znodes import child_of, create_containers, list_children, read_stat, read_znode
-
-_MEMBER_TAG = "member-"
+from .participant import Participant
+from .recipe import Recipe
+from .service import call, session_options
+from .znodes import create_containers, read_stat
 
 
 async def raise_barrier(connection: Connection, path: str, deadline: float) -> None:
@@ -31,67 +30,59 @@ async def raise_barrier(connection: Connection, path: str, deadline: float) -> N
 
 
 class DeletionWait(Recipe):
-    """Becomes ready once each of the znodes has been absent."""
+    """Becomes ready once the znode has been absent."""
 
     goal, obstacle = "the barrier did not open", "other callers keep it closed"
 
-    def __init__(self, connection: Connection, path: str, wait: float, znodes: list[str]) -> None:
-        super().__init__(connection, path, wait)
-        self._znodes = znodes
-
     async def run(self) -> None:
-        for znode in self._znodes:
-            await self.keep_trying(partial(self._is_deleted, znode))
+        await self.keep_trying(self.is_open)
         self.ready = True
 
-    async def _is_deleted(self, znode: str) -> bool:
-        with Changes(self, znode) as changes:
+    async def is_open(self) -> bool:
+        with Changes(self, self.path) as changes:
             # The znode may just have been created through another replica.
-            if await read_stat(self.connection, znode, linearizable=True) is None:
+            if await read_stat(self.connection, self.path, linearizable=True) is None:
                 return True
             await self.await_change(changes)
             return changes.count > 0
 
 
-class MemberKeeper(HoldKeeper):
-    """A member of a double barrier.
-
-    One multi writes the list of a group's members into their znodes, and fails if any of them is gone or already in a
-    group. A group therefore starts with all its members or not at all, and the next one can form meanwhile.
-    """
+class MemberKeeper(Participant):
+    """A member of a double barrier."""
 
     goal, obstacle = "the group did not form", "too few members have arrived"
+    group: int
 
     def __init__(self, connection: Connection, path: str, wait: float, size: int) -> None:
         super().__init__(connection, path, wait)
         self._size = size
-        self.members: list[str] = []
 
-    async def try_acquire(self) -> bool:
-        if not await self.is_created(node := self.start_sequential_node(_MEMBER_TAG)):
+    async def enter(self) -> recipe_pb2.EnterBarrierResponse:
+        request = recipe_pb2.EnterBarrierRequest(**self.caller, members=self._size, wait_ms=self.wait_ms())
+        request.call.zxid_before_first_attempt = self.first_zxid
+        response = await call(self.connection, "EnterBarrier", request, recipe_pb2.EnterBarrierResponse)
+        self.group = response.group
+        return response
+
+    async def leave(self) -> None:
+        request = recipe_pb2.LeaveBarrierRequest(**self.caller)
+        await call(self.connection, "LeaveBarrier", request, recipe_pb2.LeaveBarrierResponse)
+
+
+class DepartureWait(DeletionWait):
+    """Becomes ready once the whole group of a member has left."""
+
+    def __init__(self, member: MemberKeeper) -> None:
+        super().__init__(member.connection, member.path, member.wait_limit)
+        self.is_established = True
+        # The member's own ID could make it leave before its writes have taken effect.
+        self._request = recipe_pb2.LeaveBarrierRequest(path=self.path, id=uuid.uuid4().hex, group=member.group)
+
+    async def is_open(self) -> bool:
+        self._request.call.CopyFrom(await session_options(self.connection))
+        self._request.wait_ms = self.wait_ms()
+        if (await call(self.connection, "LeaveBarrier", self._request, recipe_pb2.LeaveBarrierResponse)).remaining:
+            self.note_blocked()
             return False
-        while self.held:
-            with Changes(self, node.znode, (pb.EVENT_TYPE_NODE_DELETED, pb.EVENT_TYPE_NODE_DATA_CHANGED)) as changes:
-                if (own := await read_znode(self.connection, node.znode)) is None:
-                    break
-                if own.data:
-                    self.members = [child_of(self.path, name) for name in json.loads(own.data)]
-                    return await self.await_grant()
-                if not await self._form_group():
-                    await self.await_change(changes)
-        return False
-
-    async def _form_group(self) -> bool:
-        """Returns False if too few members are waiting."""
-        children = (await list_children(self.connection, self.path, with_data=True)).entries
-        waiting = [each for each in children if _MEMBER_TAG in each.name and each.stat.czxid and not each.stat.version]
-        names = [each.name for each in sorted(waiting, key=lambda each: each.stat.czxid)[: self._size]]
-        if len(names) < self._size:
-            # Another member may have formed this caller's group since its znode was read.
-            return all(child_of(self.path, each.name) != self.node.znode for each in waiting)
-        request, data = pb.Request(), json.dumps(names).encode()
-        for name in names:
-            request.multi.parts.add(set_data=pb.SetDataRequest(path=child_of(self.path, name), data=data, version=0))
-        with contextlib.suppress(NoNodeError, BadVersionError):
-            await self.connection.write(request, self.path, math.inf)
+        await self.connection.catch_up()
         return True

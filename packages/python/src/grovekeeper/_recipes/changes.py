@@ -25,14 +25,11 @@ class Changes:
         types: Sequence[pb.EventType] = DELETIONS,
         *,
         recursive: bool = False,
-        ignored: tuple[str, ...] = (),
     ) -> None:
-        """Events are ignored if their path starts with one of the prefixes in `ignored`."""
         mode = pb.WATCH_MODE_PERSISTENT_RECURSIVE if recursive else pb.WATCH_MODE_PERSISTENT
         self._subscription = Subscription(pb.AddWatchRequest(path=path, mode=mode, types=types), self)
         self._owner = owner
         self._types = types
-        self._ignored = ignored
         self._may_have_missed = False
         self.count = 0
         self.needed = 1
@@ -56,7 +53,7 @@ class Changes:
         pass
 
     def on_event(self, event: pb.WatchEvent) -> None:
-        if event.type in self._types and not event.path.startswith(self._ignored):
+        if event.type in self._types:
             self.count += 1
             if self.has_fired:
                 self._owner.notify_soon()

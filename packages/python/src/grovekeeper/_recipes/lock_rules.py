@@ -32,10 +32,10 @@ _CONFLICTS = {
     "semaphore": ("exclusive", "read", "write"),
     "instance": (),
 }
-SEQUENCE = r"(-[0-9]{9,10}|[0-9]{10})\Z"
+_SEQUENCE = r"(-[0-9]{9,10}|[0-9]{10})\Z"
 """Matches the suffix of a sequential znode, an int32 that wraps around."""
-_NAME = re.compile(rf"({'|'.join(_KINDS)}|permits-([0-9]{{1,10}})-){SEQUENCE}")
-_CURATOR_PERMIT = re.compile(f"lease-{SEQUENCE}")
+_NAME = re.compile(rf"({'|'.join(_KINDS)}|permits-([0-9]{{1,10}})-){_SEQUENCE}")
+_CURATOR_PERMIT = re.compile(f"lease-{_SEQUENCE}")
 _KAZOO_PERMIT = re.compile(r"[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}")
 
 
@@ -65,7 +65,7 @@ def parse_lock_node(name: str) -> LockNode | None:
     return LockNode(name, _KINDS.get(tag, "semaphore"), int(permits or 1), int(sequence), tag == _LATCH_TAG)
 
 
-def sequence_distance(sequence: int, origin: int) -> int:
+def _sequence_distance(sequence: int, origin: int) -> int:
     """Returns the difference as an int32, which keeps the order of sequence numbers when they wrap around."""
     return (sequence - origin + 2**31) % 2**32 - 2**31
 
@@ -81,7 +81,7 @@ def first_instance(names: Sequence[str]) -> str | None:
 
 
 def _oldest(nodes: Sequence[LockNode]) -> str | None:
-    return min(nodes, key=lambda node: sequence_distance(node.sequence, nodes[0].sequence)).name if nodes else None
+    return min(nodes, key=lambda node: _sequence_distance(node.sequence, nodes[0].sequence)).name if nodes else None
 
 
 class Position:
@@ -89,13 +89,13 @@ class Position:
 
     def __init__(self, node: LockNode, names: Sequence[str]) -> None:
         others = filter(None, map(parse_lock_node, names))
-        earlier = [other for other in others if sequence_distance(other.sequence, node.sequence) < 0]
+        earlier = [other for other in others if _sequence_distance(other.sequence, node.sequence) < 0]
         conflicts = [other for other in earlier if other.kind in _CONFLICTS[node.kind]]
         permits = [other for other in earlier if other.kind == node.kind == "semaphore"]
         self.ahead = len(conflicts) + (max(0, len(permits) - node.permits + 1) if node.kind == "semaphore" else 0)
         """The number of nodes that must be deleted before this one holds the lock."""
         blockers = conflicts + permits if node.permits == 1 else conflicts
-        self.blocker = max(blockers, key=lambda other: sequence_distance(other.sequence, node.sequence), default=None)
+        self.blocker = max(blockers, key=lambda other: _sequence_distance(other.sequence, node.sequence), default=None)
         """The nearest node that must be deleted. None if any holder of a permit can make room."""
         self.refusal: str | None = None
         """Why the node must leave the queue."""

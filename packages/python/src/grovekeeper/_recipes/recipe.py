@@ -59,6 +59,10 @@ class Recipe(Resource):
         if now() >= self.give_up_at:
             raise self.start_timed_out()
 
+    def wait_ms(self) -> int:
+        """Returns how long a call may block. The first one returns at once, which establishes the wait."""
+        return math.ceil(1000 * min(5, max(0.001, self.give_up_at - now()))) if self.is_blocked else 1
+
     async def keep_trying(self, attempt: Callable[[], Awaitable[bool]]) -> None:
         """Repeats `attempt` until it returns True, in new sessions if necessary."""
         while True:
@@ -80,11 +84,9 @@ class Recipe(Resource):
     def outlasts(self, error: GroveError) -> bool:
         return self.is_established and self.connection.is_temporary(error)
 
-    async def await_change(
-        self, changes: Changes, timeout: float = math.inf, is_due: Callable[[], bool] = lambda: False
-    ) -> None:
+    async def await_change(self, changes: Changes, is_due: Callable[[], bool] = lambda: False) -> None:
         """Also returns if the recipe's node has ended. Before the recipe is ready, its time limit applies."""
-        node, timeout = self.node, min(timeout, POLL_INTERVAL if changes.is_refused else math.inf)
+        node, timeout = self.node, POLL_INTERVAL if changes.is_refused else math.inf
 
         def has_changed() -> bool:
             return changes.has_fired or is_due() or (node is not None and node.end_reason() is not None)
@@ -96,26 +98,18 @@ class Recipe(Resource):
         if not await self.until(has_changed, min(timeout, self.give_up_at - now())):
             self.note_blocked()
 
-    def drop_node(self) -> None:
-        if self.node is not None:
-            self.node.remove()
-            self.node = None
-
-    def start_node(self, request: pb.Request) -> OwnedNode:
-        """Safe in any thread."""
-        self.drop_node()
-        self.node = node = OwnedNode(self.connection.nodes, request, self.path, self.on_node_end)
-        node.creation.parts = [self.path] * len(request.multi.parts)
-        node.create()
-        return node
-
     def start_sequential_node(self, tag: str, data: bytes = b"", parents: bool = False) -> OwnedNode:
         """Safe in any thread. The names are Curator's."""
         request = pb.Request()
         create = request.create
         create.path, create.data, create.parents = child_of(self.path, f"_c_{uuid.uuid4()}-{tag}"), data, parents
         create.kind, create.sequential = pb.NODE_KIND_EPHEMERAL, True
-        return self.start_node(request)
+        if self.node is not None:
+            self.node.remove()
+        node = OwnedNode(self.connection.nodes, self.on_node_end)
+        node.create(request, self.path)
+        self.node = node
+        return node
 
     async def is_created(self, node: OwnedNode) -> bool:
         """Waits for the creation. Returns False if the caller must try again with a new node."""
@@ -128,8 +122,6 @@ class Recipe(Resource):
         try:
             node.creation.outcome()
         except NoNodeError:
-            if node.creation.parts:
-                raise
             await create_containers(self.connection, self.path)
         else:
             await self.connection.catch_up()

@@ -40,13 +40,9 @@ async def read_stat(connection: Connection, path: str, linearizable: bool = Fals
         return None
 
 
-async def list_children(
-    connection: Connection, path: str, with_data: bool = False, with_stat: bool = False
-) -> pb.GetChildrenResponse:
+async def list_children(connection: Connection, path: str, with_stat: bool = False) -> pb.GetChildrenResponse:
     """Merges all pages. The result is empty if the znode does not exist."""
-    listing = pb.GetChildrenRequest(
-        path=path, page_size=PAGE_SIZE, with_data=with_data, with_stat=with_data or with_stat
-    )
+    listing = pb.GetChildrenRequest(path=path, page_size=PAGE_SIZE, with_stat=with_stat)
     request, merged = pb.Request(get_children=listing), pb.GetChildrenResponse()
     with contextlib.suppress(NoNodeError):
         while True:
