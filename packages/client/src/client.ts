@@ -143,9 +143,9 @@ export class GroveClient implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` whenever the session's permissions may have changed. That happens after `addAuth` and, if the session has a watch,
-   * after a change to the access policy or to a watched znode's ACL. Watches do not report changes to unreadable znodes, so the listener
-   * should read any cached data again.
+   * Calls `listener` whenever the session's read access may have changed. That happens after `addAuth` and, if the session has a watch,
+   * after a change to the access policy or to a watched znode's ACL that affects it. Watches do not report changes to unreadable znodes, so
+   * the listener should read any cached data again.
    * Returns a function that removes the listener.
    */
   onAccessChange(listener: () => void): () => void {

@@ -117,7 +117,7 @@ export class Tree {
     this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules, state);
     this.commands = new CommandExecutor(state, this.access);
     this.sessionEntries = new SessionExecutor(state, this.decoder, this.commands);
-    this.accessChanges = new AccessChanges(state.store.acls);
+    this.accessChanges = new AccessChanges(state);
     this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder, this.accessChanges);
     this.quotaOperations = new QuotaOperations(state.store, state.quotas, this.access, this.commands, this.encoder);
     this.reader = new Reader(

@@ -23,6 +23,7 @@ import { ReadBarrier } from '../reads/read-barrier';
 import { fakeContext } from '../testing/fake-context';
 import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
+import { decodeMirrorCursor, encodeMirrorCursor } from './mirror-cursor';
 import { WatchStreams } from './watch-streams';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -230,6 +231,16 @@ test.each([
   { startCursor: encodeCursor(1, 0) },
 ])('rejects %j', (call) => {
   expect(watched(call).client.endCode).toBe(ErrorCode.BADARGUMENTS);
+});
+
+test.each(['/r/hidden/a', '/outside', 'invalid'])('an edited cursor cannot list %s', (path) => {
+  const { replica, client } = watched();
+  const cursor = decodeMirrorCursor(client.responses.at(-1)?.cursor ?? NO_BYTES);
+  if (cursor === null) throw new Error('no cursor');
+  replica.do(setPolicy([allow('/')]), create('/outside'), create('/r/hidden', '', OTHER), create('/r/hidden/a'));
+  const edited = new Client({ startCursor: encodeMirrorCursor({ ...cursor, listings: [{ path, pageToken: NO_BYTES }] }) }).connect(replica);
+  replica.do();
+  expect([edited.map.has(path), edited.take().at(-1)]).toEqual([false, 'consistent']);
 });
 
 test('a large state is sent in bounded turns, once, although the history is compacted and the client changes replica after each page', () => {

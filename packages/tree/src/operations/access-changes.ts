@@ -1,14 +1,15 @@
 import { isWithin } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import type { ResolvedPrincipal } from '../policy/principals';
-import type { AclEntry, AclTable } from '../state/acl-table';
+import type { AclEntry } from '../state/acl-table';
+import type { TreeState } from '../state/tree-state';
 import { Permission } from './access-check';
 
 /** Limit on the memory of the replaced ACLs, and the estimated overhead of an ACL and of each of its entries, in bytes. */
 const REPLACED_BYTES_MAX = 4 * 1024 * 1024;
 const OBJECT_BYTES = 100;
-/** With more ACLs than this, a change of a caller's identities is assumed to matter, because the comparison would take too long. */
-const COMPARED_ACLS_MAX = 1_000;
+/** With more ACLs than this, a change of a caller's roles is assumed to matter, because the scan would take too long. */
+const SCANNED_ACLS_MAX = 1_000;
 
 /** Null is the open ACL. */
 type Entries = readonly AclEntry[] | null;
@@ -18,12 +19,14 @@ export class AccessChanges {
   /** The ACLs that the most recent setACL entries replaced, by zxid, oldest first. */
   private readonly replaced = new Map<number, { readonly entries: Entries; readonly bytes: number }>();
   private replacedBytes = 0;
+  private named: { readonly zxid: number; readonly identities: ReadonlySet<string> } | null = null;
 
-  constructor(private readonly acls: AclTable) {}
+  constructor(private readonly state: TreeState) {}
 
   onAclReplaced(zxid: number, acl: number): void {
-    const entries = acl === 0 ? null : this.acls.entries(acl);
-    const bytes = OBJECT_BYTES + (entries === null ? 0 : this.acls.length(acl) + OBJECT_BYTES * entries.length);
+    const { acls } = this.state.store;
+    const entries = acl === 0 ? null : acls.entries(acl);
+    const bytes = OBJECT_BYTES + (entries === null ? 0 : acls.length(acl) + OBJECT_BYTES * entries.length);
     this.replaced.set(zxid, { entries, bytes });
     this.replacedBytes += bytes;
     if (this.replacedBytes <= REPLACED_BYTES_MAX) return;
@@ -57,14 +60,23 @@ export class AccessChanges {
     );
   }
 
-  /** Returns true if every known ACL grants READ either to both principals or to neither. */
-  private aclsAgree(a: ResolvedPrincipal, b: ResolvedPrincipal): boolean {
-    if (a.identities.length === b.identities.length && a.identities.every((identity) => b.identities.includes(identity))) return true;
-    const { acls, replaced } = this;
-    if (acls.limit + replaced.size > COMPARED_ACLS_MAX) return false;
-    const known = [...replaced.values()].map(({ entries }) => entries);
-    for (let acl = 1; acl < acls.limit; acl += 1) if (acls.has(acl)) known.push(acls.entries(acl));
-    return known.every((entries) => grantsRead(entries, a) === grantsRead(entries, b));
+  /** Returns true if the principals differ only in roles that no ACL names. */
+  private aclsAgree({ identities: a }: ResolvedPrincipal, { identities: b }: ResolvedPrincipal): boolean {
+    const different = [...a.filter((identity) => !b.includes(identity)), ...b.filter((identity) => !a.includes(identity))];
+    return different.every((identity) => identity.startsWith('role:') && this.namedIdentities()?.has(identity) === false);
+  }
+
+  /** Returns the identities in all known ACLs, or null if there are too many ACLs. One scan serves all callers of a changed role. */
+  private namedIdentities(): ReadonlySet<string> | null {
+    const { replaced } = this;
+    const { appliedZxid: zxid, store } = this.state;
+    if (store.acls.limit + replaced.size > SCANNED_ACLS_MAX) return null;
+    if (this.named?.zxid !== zxid) {
+      const known = [...replaced.values()].map(({ entries }) => entries ?? []);
+      for (let acl = 1; acl < store.acls.limit; acl += 1) if (store.acls.has(acl)) known.push(store.acls.entries(acl));
+      this.named = { zxid, identities: new Set(known.flat().map(({ identity }) => identity)) };
+    }
+    return this.named.identities;
   }
 }
 
