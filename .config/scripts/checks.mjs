@@ -97,6 +97,7 @@ const checks = [
     inputs: /^(packages\/java|test\/clients\/conformance\/java)\//,
     command: language('java'),
   },
+  { name: 'Rust (rustfmt, Clippy)', inputs: /^(test\/clients\/grpc\/rust|proto)\//, command: language('rust') },
 ];
 
 /** @returns {Check[]} */

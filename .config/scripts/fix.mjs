@@ -19,6 +19,7 @@ const steps = [
   node('.config/scripts/manifests/main.mjs'),
   node('.config/scripts/languages/main.mjs', 'python', '--fix'),
   node('.config/scripts/languages/main.mjs', 'go', '--fix'),
+  node('.config/scripts/languages/main.mjs', 'rust', '--fix'),
   node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--fix', '.'),
   node(
     tool('prettier', 'bin/prettier.cjs'),

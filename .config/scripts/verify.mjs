@@ -2,7 +2,7 @@
  * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
  * does not change any tracked file.
  *
- * The checks of Python, Go and Java code are skipped if the language is not installed. `--no-skips` counts that as a failure.
+ * The checks of Python, Go, Java and Rust code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  */
 import { allChecks, buildCheck, runChecks, summarize } from './checks.mjs';
 import { ensureInstalled, ensureNodeVersion, SetupError } from './setup.mjs';

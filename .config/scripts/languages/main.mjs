@@ -1,5 +1,5 @@
 /**
- * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python`.
+ * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python|rust`.
  * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
  */
 import { spawnSync } from 'node:child_process';
@@ -8,6 +8,7 @@ import { toolMissingExitCode } from '../tools.mjs';
 import * as go from './go.mjs';
 import * as java from './java.mjs';
 import * as python from './python.mjs';
+import * as rust from './rust.mjs';
 
 /**
  * @typedef {object} Step
@@ -28,8 +29,8 @@ function run({ command: [file, ...args], directory = repositoryRoot, mustBeSilen
   return false;
 }
 
-const language = { go, java, python }[process.argv[2]];
-if (language === undefined) throw new Error('Usage: main.mjs go|java|python [--fix]');
+const language = { go, java, python, rust }[process.argv[2]];
+if (language === undefined) throw new Error('Usage: main.mjs go|java|python|rust [--fix]');
 const missing = language.missingTool();
 if (missing !== null) {
   console.log(`Skipped, because it needs ${missing}.`);

@@ -3,7 +3,7 @@ import { cpSync, readdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { repositoryRoot } from '../../cluster/repository';
-import { FatalProbeError } from '../../cluster/until';
+import { FatalProbeError, until } from '../../cluster/until';
 import { cachedBuild, runBuildCommand } from '../build-cache';
 import { guideBlock } from '../guide-blocks';
 import { pythonWith } from '../python-environment';
@@ -52,9 +52,9 @@ export function buildPrograms(): Record<string, Launcher> {
   };
 }
 
-/** Records the output of a running program, whose lines are an activity and an optional zxid. */
+/** Records the output of a running program, whose lines are an activity, an optional zxid and an optional detail. */
 export class RunningProgram {
-  private readonly lines: { readonly activity: string; readonly zxid: number; readonly atMs: number }[] = [];
+  private readonly lines: { readonly activity: string; readonly zxid: number; readonly detail: string; readonly atMs: number }[] = [];
   private stderr = '';
   private hasEnded = false;
 
@@ -63,8 +63,8 @@ export class RunningProgram {
     private readonly child: ChildProcessWithoutNullStreams,
   ) {
     createInterface(child.stdout).on('line', (line) => {
-      const [activity = '', zxid] = line.split(' ');
-      this.lines.push({ activity, zxid: Number(zxid), atMs: performance.now() });
+      const [activity = '', zxid, ...detail] = line.split(' ');
+      this.lines.push({ activity, zxid: Number(zxid), detail: detail.join(' '), atMs: performance.now() });
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => (this.stderr += text));
     child.on('error', ({ message }) => (this.stderr += message));
@@ -86,7 +86,22 @@ export class RunningProgram {
     return this.lines.filter((line) => line.activity === activity).map(({ zxid }) => zxid);
   }
 
+  detailsOf(activity: string): string[] {
+    return this.lines.filter((line) => line.activity === activity).map(({ detail }) => detail);
+  }
+
   kill(): void {
     this.child.kill('SIGKILL');
+  }
+}
+
+/** Waits until every activity has succeeded again. Round robin needs several calls to reach each replica. */
+export async function progress(programs: readonly RunningProgram[], activities: readonly string[], timeoutMs: number): Promise<void> {
+  const sinceMs = performance.now();
+  for (const program of programs) {
+    for (const activity of activities) {
+      const count = activity === 'renewal' ? 1 : 6;
+      await until(`${program.name} reports "${activity}"`, timeoutMs, () => program.timesOf(activity, sinceMs).length >= count);
+    }
   }
 }

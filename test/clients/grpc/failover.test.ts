@@ -14,7 +14,8 @@ import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import { withPartitionableCluster } from '../../integration/replication/partitionable-cluster';
 import { Balancer } from './balancer';
-import { buildPrograms, RunningProgram } from './failover-programs';
+import { buildPrograms, progress, RunningProgram } from './failover-programs';
+import { freeze, kill } from './replica-faults';
 
 /** How long the balancer keeps sending new connections to a faulty replica, as if its readiness probe had not noticed yet. */
 const PROBE_DELAY_MS = 1_000;
@@ -31,36 +32,17 @@ interface Fault {
 }
 
 function faultsOf(cluster: GroveCluster, isolate: (id: number) => () => void, balancer: Balancer): Fault[] {
-  const kill = async (id: number): Promise<() => void> => {
-    await cluster.kill(id);
-    return () => cluster.startReplica(id);
-  };
-  const freeze = (id: number): (() => void) => {
-    cluster.pause(id);
-    return () => cluster.resume(id);
-  };
   const silence = (): (() => void) => {
     balancer.silence();
     return () => undefined;
   };
   return [
-    { name: 'killed', activities: ALL, start: kill },
+    { name: 'killed', activities: ALL, start: (id) => kill(cluster, id) },
     { name: 'cut off', activities: ALL, start: isolate },
-    { name: 'frozen', activities: ALL, start: freeze },
+    { name: 'frozen', activities: ALL, start: (id) => freeze(cluster, id) },
     // Reads would wait for the keepalive timeout again, as at a frozen replica.
     { name: 'silent', activities: ['write', 'event', 'renewal'], start: silence },
   ];
-}
-
-/** Waits until every activity has succeeded again. Round robin needs several calls to reach each replica. */
-async function progress(programs: readonly RunningProgram[], activities: readonly Activity[], timeoutMs: number): Promise<void> {
-  const sinceMs = performance.now();
-  for (const program of programs) {
-    for (const activity of activities) {
-      const count = activity === 'renewal' ? 1 : 6;
-      await until(`${program.name} reports "${activity}"`, timeoutMs, () => program.timesOf(activity, sinceMs).length >= count);
-    }
-  }
 }
 
 async function sync(endpoint: string): Promise<void> {

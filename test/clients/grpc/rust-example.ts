@@ -1,0 +1,36 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { GroveClient } from '@grove/client';
+import type { GroveCluster } from '../../cluster/grove-cluster';
+import { repositoryRoot } from '../../cluster/repository';
+import { runBuildCommand } from '../build-cache';
+import { RunningProgram } from './failover-programs';
+
+export const RUST_PROJECT = join(repositoryRoot, 'test', 'clients', 'grpc', 'rust');
+const TARGET = join(repositoryRoot, '.grove', 'cargo');
+
+export const hasRust = spawnSync('cargo', ['--version']).status === 0;
+
+/** This blocks the event loop, so call it before starting a cluster. */
+export function buildRustExample(): void {
+  const failure = runBuildCommand('cargo', ['build', '--locked', '--target-dir', TARGET], RUST_PROJECT);
+  if (failure !== null) throw new Error(failure);
+}
+
+/** Starts the example, which first connects to the replica `first`, and runs until the cluster is closed. */
+export function startRustExample(cluster: GroveCluster, root: string, first = 1): RunningProgram {
+  const endpoints = cluster.endpoints([first, ...cluster.ids.filter((id) => id !== first)]);
+  const program = new RunningProgram(`Rust on ${root}`, spawn(join(TARGET, 'debug', 'grove-example'), [endpoints.join(','), root]));
+  cluster.closed.addEventListener('abort', () => program.kill());
+  return program;
+}
+
+/** Returns the results that the example has stored with its completions, sorted. */
+export async function storedResults(client: GroveClient, root: string): Promise<string[]> {
+  await client.sync('/');
+  const { nodes } = await client.getSubtree(`${root}/results`);
+  return nodes
+    .filter(({ path }) => path !== `${root}/results`)
+    .map(({ data }) => Buffer.from(data).toString())
+    .sort();
+}

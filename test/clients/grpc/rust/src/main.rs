@@ -1,0 +1,241 @@
+//! A service with an election, a fenced write, a live configuration and a queue worker, as docs/guides/grpc.md describes.
+//!
+//! Usage: grove-example HOST:PORT[,HOST:PORT...] ROOT
+
+#[allow(dead_code, clippy::all)]
+mod grove {
+    tonic::include_proto!("grove.v1");
+}
+
+use grove::{coordination_service_client::CoordinationServiceClient, recipe_service_client::RecipeServiceClient, *};
+use std::{collections::BTreeMap, time::Duration};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
+use tonic::transport::{Channel, Endpoint};
+use tonic::{Response, Status};
+use uuid::Uuid;
+
+type Result<T, E = Status> = std::result::Result<T, E>;
+/// The data of each znode, by path.
+type Config = BTreeMap<String, String>;
+
+/// The limit for each attempt of a call, and for the silence of a stream.
+const DEADLINE: Duration = Duration::from_millis(1500);
+const RESPONSE_BYTES_MAX: usize = 128 << 20;
+
+fn coordination(channel: Channel) -> CoordinationServiceClient<Channel> {
+    CoordinationServiceClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX)
+}
+
+fn recipes(channel: Channel) -> RecipeServiceClient<Channel> {
+    RecipeServiceClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX)
+}
+
+fn trailer<'a>(error: &'a Status, name: &str) -> Option<&'a str> {
+    error.metadata().get(name)?.to_str().ok()
+}
+
+async fn within<T>(limit: Duration, call: impl Future<Output = Result<T>>) -> Result<T> {
+    timeout(limit, call).await.unwrap_or_else(|_| Err(Status::deadline_exceeded(format!("no result within {limit:?}"))))
+}
+
+/// A channel that moves to the next replica after a failure.
+#[derive(Clone)]
+struct Connection {
+    endpoints: Vec<Endpoint>,
+    channel: Channel,
+    /// The start of the latest attempt.
+    sent_at: Instant,
+}
+
+impl Connection {
+    fn new(endpoints: Vec<Endpoint>) -> Self {
+        Self { channel: endpoints[0].connect_lazy(), endpoints, sent_at: Instant::now() }
+    }
+
+    /// Repeats `attempt`, which must always send the same request, until it has a definite result.
+    async fn call<T>(&mut self, attempt: impl AsyncFn(Channel) -> Result<Response<T>>) -> Result<T> {
+        loop {
+            self.sent_at = Instant::now();
+            match within(DEADLINE, attempt(self.channel.clone())).await {
+                Ok(response) => return Ok(response.into_inner()),
+                Err(error) => self.recover(error).await?,
+            }
+        }
+    }
+
+    /// Prepares the next attempt, or returns the error if it must not be retried.
+    async fn recover(&mut self, error: Status) -> Result<()> {
+        let delay_ms = trailer(&error, "grove-retry-after-ms").and_then(|text| text.parse().ok());
+        if delay_ms.is_none() && trailer(&error, "grove-error").is_some() {
+            return Err(error);
+        }
+        self.endpoints.rotate_left(1);
+        self.channel = self.endpoints[0].connect_lazy();
+        sleep(Duration::from_millis(delay_ms.unwrap_or(100))).await;
+        Ok(())
+    }
+}
+
+/// How long a lock or a queue item is held, according to one response.
+struct Lease {
+    valid_until: Instant,
+    renew_at: Instant,
+}
+
+impl Lease {
+    /// Returns None if nothing is held.
+    fn new(sent_at: Instant, valid_ms: i32, next_call_ms: i32) -> Option<Self> {
+        let valid_until = sent_at + Duration::from_millis(valid_ms as u64);
+        (Instant::now() < valid_until)
+            .then_some(Self { valid_until, renew_at: Instant::now() + Duration::from_millis(next_call_ms as u64) })
+    }
+
+    /// Renews the lease, and returns as soon as it has ended. Work that runs beside it in `select!` is then cancelled.
+    async fn keep(mut self, mut renew: impl AsyncFnMut() -> Result<Option<Self>>) -> Result<()> {
+        loop {
+            sleep_until(self.renew_at.min(self.valid_until)).await;
+            let Ok(renewal) = timeout_at(self.valid_until, renew()).await else { return Ok(()) };
+            let Some(renewed) = renewal? else { return Ok(()) };
+            self = renewed;
+        }
+    }
+}
+
+/// Waits for the lock, renews it or releases it.
+async fn hold(grove: &mut Connection, request: &mut HoldRequest) -> Result<(Option<Lease>, HoldResponse)> {
+    loop {
+        let response = grove.call(async |channel| recipes(channel).hold(request.clone()).await).await?;
+        request.token = response.token;
+        if response.state() != HoldState::Queued {
+            return Ok((Lease::new(grove.sent_at, response.valid_ms, response.next_call_ms), response));
+        }
+    }
+}
+
+/// Stands for election, leads while elected, and stands again after losing the leadership.
+async fn campaign(mut grove: Connection, root: &str) -> Result<()> {
+    loop {
+        let mut request = HoldRequest { path: format!("{root}/leader"), id: Uuid::new_v4().into(), election: true, ..Default::default() };
+        let (lease, response) = hold(&mut grove, &mut request).await?;
+        if let Some(lease) = lease {
+            println!("elected {}", response.token);
+            tokio::select! {
+                result = lead(grove.clone(), root, response.session_id) => result?,
+                result = lease.keep(async || Ok(hold(&mut grove, &mut request).await?.0)) => result?,
+            }
+            println!("deposed {}", response.token);
+        }
+        request.release = true;
+        hold(&mut grove, &mut request).await?;
+    }
+}
+
+/// The leader's work. Each write takes effect once, and never under the next leader.
+async fn lead(mut grove: Connection, root: &str, lock_session_id: i64) -> Result<()> {
+    loop {
+        let call = Some(CallOptions { request_id: Uuid::new_v4().into(), lock_session_id, ..Default::default() });
+        let request = PutRequest { path: format!("{root}/heartbeat"), data: "alive".into(), parents: true, call, ..Default::default() };
+        let write = grove.call(async |channel| coordination(channel).put(request.clone()).await);
+        // The cluster may forget a request ID after 30 s.
+        match within(Duration::from_secs(30), write).await {
+            Ok(response) => println!("write {}", response.zxid),
+            Err(error) if trailer(&error, "grove-error") == Some("LOCKEXPIRED") => return Ok(()),
+            Err(error) => return Err(error),
+        }
+        sleep(Duration::from_millis(100)).await;
+    }
+}
+
+/// Keeps a copy of the subtree ROOT/config, and publishes each consistent state.
+async fn follow_config(mut grove: Connection, root: &str, config: watch::Sender<Config>) -> Result<()> {
+    let path = format!("{root}/config");
+    let mut request = WatchRequest { path, recursive: true, initial_state: true, bookmark_interval_ms: 500, ..Default::default() };
+    let mut copy = Config::new();
+    loop {
+        let mut stream = grove.call(async |channel| coordination(channel).watch(request.clone()).await).await?;
+        let error = loop {
+            let response = match within(DEADLINE, stream.message()).await {
+                Ok(Some(response)) => response,
+                Ok(None) => break Status::unavailable("the stream has ended"),
+                Err(error) => break error,
+            };
+            for prefix in response.clear_prefixes {
+                copy.retain(|path, _| !path.starts_with(&prefix));
+            }
+            for event in response.events {
+                match event.r#type() {
+                    EventType::NodeDeleted => copy.remove(&event.path),
+                    _ => copy.insert(event.path, String::from_utf8_lossy(&event.data).into()),
+                };
+            }
+            if response.consistent && copy != *config.borrow() {
+                println!("config {} {copy:?}", response.zxid);
+                config.send_replace(copy.clone());
+            }
+            request.start_cursor = response.cursor;
+        };
+        grove.recover(error).await?;
+    }
+}
+
+/// Waits for an item, or renews the hold on it.
+async fn take(grove: &mut Connection, request: &mut TakeItemRequest) -> Result<(Option<Lease>, TakeItemResponse)> {
+    loop {
+        let response = grove.call(async |channel| recipes(channel).take_item(request.clone()).await).await?;
+        request.token = response.token;
+        if response.state() != HoldState::Queued {
+            return Ok((Lease::new(grove.sent_at, response.valid_ms, response.next_call_ms), response));
+        }
+    }
+}
+
+/// Works on the items of the queue ROOT/jobs, and stores exactly one result for each.
+async fn work(mut grove: Connection, root: &str, mut config: watch::Receiver<Config>) -> Result<()> {
+    config.changed().await.expect("follow_config runs until the program exits");
+    loop {
+        let mut request = TakeItemRequest { path: format!("{root}/jobs"), id: Uuid::new_v4().into(), ..Default::default() };
+        let (lease, job) = take(&mut grove, &mut request).await?;
+        let result = match lease {
+            Some(lease) => tokio::select! {
+                result = greet(root, &config, &job.data) => result,
+                ended = lease.keep(async || Ok(take(&mut grove, &mut request).await?.0)) => ended.map(|()| None)?,
+            },
+            None => None,
+        };
+        let TakeItemRequest { path, id, .. } = request;
+        let Some(data) = result else {
+            let request = ReleaseItemRequest { path, id, token: job.token, ..Default::default() };
+            let response = grove.call(async |channel| recipes(channel).release_item(request.clone()).await).await?;
+            println!("released {} {}", response.zxid, job.item);
+            continue;
+        };
+        let create = CreateRequest { path: format!("{root}/results/"), data, sequential: true, parents: true, ..Default::default() };
+        let parts = vec![MultiPart { operation: Some(multi_part::Operation::Create(create)) }];
+        let request = CompleteItemRequest { path, id, token: job.token, item: job.item, parts, call: None };
+        match grove.call(async |channel| recipes(channel).complete_item(request.clone()).await).await {
+            Ok(response) => println!("completed {} {}", response.zxid, String::from_utf8_lossy(&job.data)),
+            Err(error) if trailer(&error, "grove-error") == Some("LOCKEXPIRED") => println!("expired {} {}", job.token, request.item),
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+/// The work on one item. It fails while the configuration has no greeting.
+async fn greet(root: &str, config: &watch::Receiver<Config>, name: &[u8]) -> Option<Vec<u8>> {
+    sleep(Duration::from_millis(100)).await;
+    let greeting = config.borrow().get(&format!("{root}/config/greeting"))?.clone();
+    Some([greeting.as_bytes(), b" ", name].concat())
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let [_, addresses, root] = &std::env::args().collect::<Vec<_>>()[..] else {
+        return Err("usage: grove-example HOST:PORT[,HOST:PORT...] ROOT".into());
+    };
+    let endpoints = addresses.split(',').map(|address| Endpoint::from_shared(format!("http://{address}")));
+    let grove = Connection::new(endpoints.collect::<Result<_, _>>()?);
+    let (publisher, config) = watch::channel(Config::new());
+    tokio::try_join!(campaign(grove.clone(), root), follow_config(grove.clone(), root, publisher), work(grove, root, config))?;
+    Ok(())
+}
