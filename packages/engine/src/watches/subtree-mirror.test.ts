@@ -142,7 +142,7 @@ function aclOf(reader: string): Acl[] {
   return [{ rights: 31, identity: { scheme, id } }];
 }
 
-const create = (path: string, data = '', reader = ANYONE): MultiPart => ({
+const create = (path: string, data = '', reader = ANYONE): Extract<Operation, { type: 'create' }> => ({
   type: 'create',
   path,
   data: encodeUtf8(data),
@@ -150,7 +150,12 @@ const create = (path: string, data = '', reader = ANYONE): MultiPart => ({
   sequential: false,
   acl: aclOf(reader),
 });
-const set = (path: string, data: string): MultiPart => ({ type: 'setData', path, data: encodeUtf8(data), version: null });
+const set = (path: string, data: string): Extract<Operation, { type: 'setData' }> => ({
+  type: 'setData',
+  path,
+  data: encodeUtf8(data),
+  version: null,
+});
 const setAcl = (path: string, reader: string): Operation => ({ type: 'setAcl', path, acl: aclOf(reader), aversion: null });
 const allow = (path: string, who = ME): AccessRule => ({ path, who, allow: ['read'] });
 const deny = (path: string, who = ME): AccessRule => ({ path, who, deny: ['read'] });
