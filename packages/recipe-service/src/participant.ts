@@ -1,4 +1,4 @@
-import { ErrorCode, REQUEST_ID_REUSED } from '@grove/wire';
+import { ErrorCode, causeOf } from '@grove/wire';
 import type { MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
 import { RECENT_FRACTION, confirmSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
@@ -183,8 +183,9 @@ export class Participant {
       if (opened.timeoutMs !== undefined) this.confirmation = { atMs, timeoutMs: opened.timeoutMs };
       return;
     }
+    const isUsedUp = ['REQUEST_ID_REUSED', 'REQUEST_ID_FORGOTTEN'].includes(causeOf(answer.message) ?? '');
     // After an unknown outcome, the caller may already use the znode through another replica.
-    if (!UNKNOWN_OUTCOME_CODES.includes(answer.code)) this.closeSession(session.sessionId);
-    if (answer.message !== REQUEST_ID_REUSED && !CONFLICT_CODES.includes(answer.code)) fail(answer);
+    if (isUsedUp || !UNKNOWN_OUTCOME_CODES.includes(answer.code)) this.closeSession(session.sessionId);
+    if (!isUsedUp && !CONFLICT_CODES.includes(answer.code)) fail(answer);
   }
 }

@@ -196,6 +196,11 @@ describe("in the caller's own session", () => {
     return { ...closed, session, token: tokenOf(closed.world.held(1, { session }, ANN)) };
   }
 
+  function workerIn(session: { sessionId: number; sessionSecret: Uint8Array }, zxidBeforeFirstAttempt = 0) {
+    const call = { ...session, zxidBeforeFirstAttempt, linearizable: false, minZxid: 0 };
+    return { path: '/lock/queue', id: idOf('worker'), waitMs: 1, call };
+  }
+
   test('locks share the session, and a release leaves the others', () => {
     const { world, session, token } = withSession();
     const other = world.held(2, { id: idOf('b'), session, waitMs: 1 }, ANN);
@@ -219,6 +224,42 @@ describe("in the caller's own session", () => {
     expect(world.refused({ session, token }, ANN).code).toBe(ErrorCode.NOAUTH);
     expect(world.held(3, { session, token: hasToken * token, release: true }).state).toBe('lost');
     expect(world.held(2, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
+  });
+
+  test('a session on a stream keeps its password login too', () => {
+    const { world, change } = restrictedCluster();
+    const ann = new TestClient(world.cluster).open(1);
+    expect(ann.do({ type: 'addAuth', credential: { scheme: 'password', credential: encodeUtf8('ann:one') } }).code).toBe(ErrorCode.OK);
+    change([annWith('two')]);
+    const worker = workerIn({ sessionId: ann.sessionId, sessionSecret: ann.secret });
+    expect(world.call(1, 'TakeItem', worker, ANN).state).toBe('queued');
+  });
+
+  test('a worker that has lost its role can release its item', () => {
+    const { world, change, session } = withSession();
+    const worker = workerIn(session);
+    world.call(1, 'PutItem', { ...worker, id: idOf('item') });
+    const { token } = world.call(1, 'TakeItem', worker);
+    change([annWith('one')], []);
+    world.call(3, 'ReleaseItem', { ...worker, token: token ?? 0 });
+    expect(world.call(2, 'TakeItem', { path: worker.path, id: idOf('next') }, ROOT)).toMatchObject({ state: 'held', attempt: 2 });
+  });
+
+  test('a worker whose znode is deleted after its ID was forgotten is told to use a new ID', () => {
+    const { world, root, session, token } = withSession();
+    const worker = workerIn(session, token);
+    for (let waitedMs = 0; waitedMs <= REQUEST_ID_KEPT_MS + 10_000; waitedMs += 2_000) {
+      expect(world.call(1, 'TakeItem', worker).state).toBe('queued');
+      root.ping();
+      root.flush();
+      world.cluster.clock.run(2_000);
+    }
+    world.held(1, { id: idOf('unused'), session, release: true });
+    const [name] = world.cluster.replica(1).engine?.ephemeralsOf(session.sessionId, worker.path) ?? [];
+    const deletion = { type: 'delete', path: name ?? '', version: null } as const;
+    expect(root.do(deletion).code).toBe(ErrorCode.OK);
+    world.cluster.untilConverged();
+    expect(world.call(1, 'TakeItem', worker).state).toBe('lost');
   });
 
   test('no call of a removed user renews the session', () => {

@@ -54,7 +54,9 @@ export class UnarySessions {
       const refusal = isKnown ? authenticator.renewalRefusalOf(session.sessionId) : SESSION_NOT_FOUND;
       if (refusal !== null) return fail(ErrorCode.SESSIONEXPIRED, refusal);
       if (isClosing(this.context.tree, session.sessionId)) return fail(ErrorCode.SESSIONEXPIRED, SESSION_CLOSING);
-      const openers = this.context.tree.session(session.sessionId)?.identities.flatMap((each) => parseOpenerMarker(each)?.user ?? []) ?? [];
+      const stored = this.context.tree.session(session.sessionId)?.identities ?? [];
+      // A session on a stream stores its logins instead of markers.
+      const openers = [...stored, ...openerMarkers(stored)].flatMap((each) => parseOpenerMarker(each)?.user ?? []);
       const isNeeded = ({ scheme, credential }: Credential): boolean =>
         scheme !== 'password' || !openers.some(({ name }) => decodeUtf8(credential)?.startsWith(`${name}:`) === true);
       const { authorization, ...connection } = caller ?? { identities: [] };

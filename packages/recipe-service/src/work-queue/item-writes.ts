@@ -67,6 +67,8 @@ export function* releaseItem(worker: Participant, request: RecipeRequest<'Releas
   }
   // In the caller's own session, a claim would outlast a worker's znode that somebody else has deleted.
   const claim = engine.ephemeralsOf(request.call.sessionId, taken).find((each) => worker.peek(each)?.czxid === token);
-  if (claim !== undefined) yield* worker.call({ type: 'delete', path: claim, version: null, expectedMzxid: token }, CONFLICT_CODES);
+  if (claim === undefined) return {};
+  const deletion = { type: 'delete', path: claim, version: null, expectedMzxid: token, asOwner: true } as const;
+  yield* worker.call(deletion, CONFLICT_CODES);
   return {};
 }
