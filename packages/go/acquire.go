@@ -57,7 +57,6 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 			}
 			continue
 		}
-		node.isInternal = o.isInternal
 		w := &waiter{ownedNode: node, lockPath: path, recovery: r, busyAt: busyAt}
 		w.nearby, _ = first.Wait()
 		l, err := w.await(ctx, parent)

@@ -1,11 +1,9 @@
 package grove
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"slices"
-	"strings"
+	"crypto/rand"
+	"math"
 
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/session"
@@ -54,84 +52,56 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 	if members < 1 {
 		return newError(ErrBadArguments, path, "members is %d; use a positive number", members)
 	}
-	r := c.newRecovery(path)
-	for o := firstRecipeOptions; ; o = recipeOptions {
-		node, err := c.createChild(ctx, path, protectedName("member-"), nil, o, nil)
-		if err != nil {
-			if err := r.outlast(ctx, err); err != nil {
-				return err
-			}
-			continue
-		}
-		membership, group, err := node.joinGroup(ctx, path, members, r)
-		if membership == nil {
-			isGone := codeOf(err) == ErrNoNode || (node.ctx.Err() != nil && !hasEnded(ctx))
-			if node.remove(); isGone {
-				continue
-			}
-			return atPath(err, path)
-		}
-		err = membership.run(fn)
-		for _, name := range group {
-			if err == nil && name != node.name() {
-				err = r.awaitDeletion(ctx, childPrefix(path)+name)
-			}
-		}
+	if err := checkRecipePath(path); err != nil {
 		return err
 	}
-}
-
-// joinGroup waits until the member's znode has the names of its group. The znode stays during a refusal, because the group
-// may already have formed.
-func (n *ownedNode) joinGroup(parent context.Context, path string, members int, r *recovery) (membership *Lock, group []string, err error) {
-	ctx, cancel := bind(parent, n.ctx)
-	defer cancel()
-	t := n.client.recipes.newTrigger(n.path, false, anyEvent)
-	defer t.stop()
-	for membership == nil && err == nil {
-		var own Node
-		switch own, err = n.read(ctx); {
-		case err != nil:
-		case len(own.Data) == 0:
-			var isComplete bool
-			if isComplete, err = n.client.formGroup(ctx, path, members); err == nil && !isComplete {
-				r.isEstablished = true
-				err = t.wait(ctx)
+	r, absolute := c.newRecovery(path), c.root.absolute(path)
+	var entered *pb.EnterBarrierResponse
+	_, membership, err := c.participate(ctx, r, recipeSteps{
+		// The group may already have formed.
+		keepsPlace: true,
+		enter: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (_ grant, err error) {
+			request := &pb.EnterBarrierRequest{Path: absolute, Id: p.id, Members: int32(min(members, math.MaxInt32)), WaitMs: waitMs, Call: call}
+			if entered, err = stub.EnterBarrier(ctx, request); entered.GetGroup() != 0 {
+				// The znode is now known, and is deleted like a lock node, which reveals a loss.
+				p.stat.Mzxid, p.release = entered.Group, nil
 			}
-		case json.Unmarshal(own.Data, &group) != nil:
-			err = newError(ErrBadArguments, path, "another program has overwritten the member's znode; use another path")
-		default:
-			membership, err = n.hold(ctx, parent, path)
-		}
-		err = r.outlast(ctx, err)
+			return entered, err
+		},
+		leave: func(p *participant) error {
+			return p.call(c.ctx, background, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+				response, err := stub.LeaveBarrier(ctx, &pb.LeaveBarrierRequest{Path: absolute, Id: p.id, Call: call})
+				return response.GetZxid(), err
+			})
+		},
+	})
+	if err == nil {
+		err = membership.run(fn)
 	}
-	return membership, group, err
+	if err != nil {
+		return err
+	}
+	return r.awaitGroup(ctx, entered.Group)
 }
 
-// formGroup writes the names of the oldest waiting members into their znodes, if enough are waiting. The multi fails if one
-// has left or already belongs to a group, so a group starts with all its members or not at all.
-func (c *Client) formGroup(ctx context.Context, path string, members int) (isComplete bool, err error) {
-	var waiting []*pb.Child
-	for page, err := range c.childPages(ctx, &pb.GetChildrenRequest{Path: path, WithStat: true}, recipeOptions) {
-		if err != nil {
-			return false, err
+// awaitGroup waits until all members of a group have left. It uses an ID without a znode, so it needs no session, and cannot
+// make the caller leave before its writes are complete.
+func (r *recovery) awaitGroup(ctx context.Context, group int64) error {
+	c := r.client
+	request := &pb.LeaveBarrierRequest{Path: c.root.absolute(r.path), Id: rand.Text(), Group: group, WaitMs: int32(recipeWait.Milliseconds())}
+	for r.isEstablished = true; ; {
+		var response *pb.LeaveBarrierResponse
+		err := c.callRecipe(ctx, call{kind: background, path: r.path, wait: recipeWait},
+			func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (_ int64, err error) {
+				request.Call = call
+				response, err = stub.LeaveBarrier(ctx, request)
+				return response.GetZxid(), err
+			})
+		if err == nil && response.Remaining == 0 {
+			return c.catchUp(ctx, r.path)
 		}
-		waiting = append(waiting, slices.DeleteFunc(page.Entries, func(child *pb.Child) bool {
-			return child.Stat == nil || child.Stat.Version != 0 || !strings.Contains(child.Name, "-member-")
-		})...)
+		if err := r.outlast(ctx, err); err != nil {
+			return err
+		}
 	}
-	if len(waiting) < members {
-		return false, nil
-	}
-	slices.SortFunc(waiting, func(a, b *pb.Child) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) })
-	names, ops := make([]string, members), make([]Op, members)
-	for i := range names {
-		names[i] = waiting[i].Name
-	}
-	data, _ := json.Marshal(names)
-	for i, name := range names {
-		ops[i] = OpSet(childPrefix(path)+name, data, IfVersion(0), asInternal)
-	}
-	_, err = c.Multi(ctx, ops...)
-	return true, ignoring(err, ErrNoNode, ErrBadVersion, ErrOutcomeUnknown, ErrOperationTimeout)
 }

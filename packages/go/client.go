@@ -48,8 +48,6 @@ type Client struct {
 	state     State
 	// stateSource is the session whose state the client reports.
 	stateSource *sessionStream
-	// queueMemories is ordered by the time of use, and requires mu.
-	queueMemories []*queueMemory
 	// tasks holds the locks under which a callback is running, and requires mu.
 	tasks map[*Lock]struct{}
 

@@ -33,6 +33,9 @@ type connection struct {
 	// hasServed is true after a session that can write has been ready on this connection.
 	hasServed atomic.Bool
 	meter     meter
+	// inUse ends when the pool retires the connection.
+	inUse  context.Context
+	endUse context.CancelFunc
 }
 
 // dial opens a new connection and waits for the replica's first response. The caller must release the connection.
@@ -73,6 +76,7 @@ func newConnection(endpoint string, tlsConfig *tls.Config, names *resolver) (*co
 		return nil, newError(ErrBadArguments, "", "cannot use endpoint %s", endpoint).causedBy(err)
 	}
 	conn.channel, conn.tree = channel, pb.NewCoordinationServiceClient(channel)
+	conn.inUse, conn.endUse = context.WithCancel(context.Background())
 	conn.users.Store(1)
 	return conn, nil
 }

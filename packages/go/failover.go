@@ -103,6 +103,7 @@ func (p *pool) retire(conn *connection) {
 	}
 	p.mu.Unlock()
 	if wasCurrent {
+		conn.endUse()
 		conn.release()
 	}
 }

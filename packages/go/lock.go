@@ -94,9 +94,7 @@ func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err
 		l.ctx, l.cancel = context.WithCancelCause(parent)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if !n.isInternal {
-			n.client.held.add(l)
-		}
+		n.client.held.add(l)
 		l.startWatch, n.onLoss = time.AfterFunc(watchDelay, l.watch), l.lose
 	})
 	if l == nil {

@@ -98,8 +98,6 @@ func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
 			break
 		}
 		multi.Parts[i], o.session = op.part, cmp.Or(own, o.session)
-		o.sessionID, o.isRecipe = cmp.Or(op.options.sessionID, o.sessionID), o.isRecipe || op.options.isRecipe
-		o.isInternal = o.isInternal || op.options.isInternal
 	}
 	return start(ctx, p, combined, func(answer *pb.Answer) []Result {
 		results := make([]Result, len(ops))

@@ -129,8 +129,7 @@ type options struct {
 	isBackground bool
 	// isRecipe selects the recipes' session.
 	isRecipe bool
-	// isInternal marks a write or a lock of a recipe. Such a write does not depend on the application's locks, and the
-	// application's writes do not depend on such a lock.
+	// isInternal marks a write of a recipe, which does not depend on the application's locks.
 	isInternal bool
 	// sessionID makes a request fail if that session has ended.
 	sessionID int64

@@ -23,8 +23,8 @@ type ownedNode struct {
 	stat   Stat
 	// isHidden is true if the access policy has hidden the Stat.
 	isHidden bool
-	// isInternal is true for the node of a lock that the application does not see.
-	isInternal bool
+	// release is nil, or replaces the deletion with a call of RecipeService.
+	release func() error
 	// ctx ends with the session, or when the removal starts.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -104,8 +104,7 @@ func withoutOutcome(err error) error {
 	return err
 }
 
-// createOwned sends an ephemeral create, or a multi that starts with one, after the client's pipelined requests. If it
-// fails, no znode remains.
+// createOwned sends an ephemeral create after the client's pipelined requests. If it fails, no znode remains.
 func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()) (*ownedNode, error) {
 	if err := c.settle(ctx, background, (*session.Request).IsPendingPipelined); err != nil {
 		return nil, atPath(err, op.path)
@@ -139,9 +138,6 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 // adopt applies the answer to the create, which can be nil or a failure. It requires client.mu.
 func (n *ownedNode) adopt(answer *pb.Answer) {
 	created, recipes := answer.GetCreate(), n.client.recipes
-	if results := answer.GetMulti().GetResults(); len(results) > 0 && answer.Code == 0 {
-		created = results[0].GetCreate()
-	}
 	n.path, n.stat = created.GetPath(), decodeStat(created.GetStat())
 	if n.isHidden = created != nil && n.stat.OwnerSessionID == 0; n.isHidden {
 		// The znode must still be deleted.
@@ -211,7 +207,7 @@ func (n *ownedNode) followEarlierRequests(kind callKind) error {
 // tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name. It needs no permission.
 func (n *ownedNode) tryDelete() error {
 	c, o := n.client, &options{isBackground: true, isRecipe: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
-	if n.isDeleted.Load() {
+	if n.release == nil && n.isDeleted.Load() {
 		return nil
 	}
 	if err := n.followEarlierRequests(background); err != nil {
@@ -220,6 +216,9 @@ func (n *ownedNode) tryDelete() error {
 	var isOwned bool
 	if c.locked(func() { isOwned = c.recipes.core.Owns(o.sessionID) }); !isOwned {
 		return newError(ErrSessionExpired, n.path, "")
+	}
+	if n.release != nil {
+		return n.release()
 	}
 	send := func(request proto.Message, isWrite bool) (*pb.Answer, error) {
 		return start(context.Background(), c.blocking(), operation{path: n.path, request: request, options: o, isWrite: isWrite}, keepAnswer).waitRetrying()

@@ -3,18 +3,19 @@ package grove
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
+	"sync/atomic"
 	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
 )
 
 // Queue is a priority queue with at-least-once delivery. Items are taken by priority, then oldest first. If a worker crashes,
 // another one takes its item, so handlers must be idempotent. Grove's other clients and kazoo's LockingQueue can share it.
 type Queue struct {
 	client *Client
-	// Items are in entries, or in delayed until they are due. taken has the claims, attempts the attempt records, and line
-	// the lock of the one worker that searches.
-	path, entries, delayed, taken, attempts, line string
+	// Items are in entries, or in delayed until they are due.
+	path, entries, delayed string
 }
 
 // Item is a queue item that a worker has claimed.
@@ -30,7 +31,7 @@ type Item struct {
 // Queue returns the queue at path, which is created on first use.
 func (c *Client) Queue(path string) *Queue {
 	p := childPrefix(path)
-	return &Queue{client: c, path: path, entries: p + "entries", delayed: p + "delayed", taken: p + "taken", attempts: p + "attempts", line: p + "line"}
+	return &Queue{client: c, path: path, entries: p + "entries", delayed: p + "delayed"}
 }
 
 func (q *Queue) validate(o *options) error {
@@ -73,74 +74,65 @@ func (q *Queue) Take(ctx context.Context, fn func(context.Context, Item) error, 
 	if err := q.validate(o); err != nil {
 		return err
 	}
-	claim, err := q.next(ctx)
+	c, path := q.client, q.client.root.absolute(q.path)
+	var item *pb.TakeItemResponse
+	// started is the token once fn has been called, so that only then an attempt is counted.
+	var started atomic.Int64
+	var isCompleted atomic.Bool
+	worker, claim, err := c.participate(ctx, c.newRecovery(q.path), recipeSteps{
+		enter: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (_ grant, err error) {
+			item, err = stub.TakeItem(ctx, &pb.TakeItemRequest{Path: path, Id: p.id, WaitMs: waitMs, Call: call})
+			return item, err
+		},
+		leave: func(p *participant) error {
+			if isCompleted.Load() {
+				return nil
+			}
+			return p.call(c.ctx, background, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+				response, err := stub.ReleaseItem(ctx, &pb.ReleaseItemRequest{
+					Path: path, Id: p.id, Token: started.Load(), Call: call,
+					RetryDelayMs: new(ceilMillis(o.delay)), MaxRetryDelayMs: new(ceilMillis(o.maxDelay)),
+				})
+				return response.GetZxid(), err
+			})
+		},
+	})
 	if err != nil {
 		return err
 	}
-	isCompleted := false
+	started.Store(item.Token)
 	err = claim.run(func(held context.Context, _ *Lock) error {
-		defer func() {
-			if !isCompleted {
-				claim.backOff(o)
-			}
-		}()
-		err := fn(held, Item{Data: claim.data, Attempt: claim.record.Count, Token: claim.Token()})
+		err := fn(held, Item{Data: item.Data, Attempt: int(item.Attempt), Token: item.Token})
 		// The completion looks like a loss, which must not fail the writes of other goroutines.
-		if q.client.held.remove(claim.Lock); err == nil && claim.Err() == nil {
-			err = claim.complete()
-			isCompleted = err == nil
+		if c.held.remove(claim); err == nil && claim.Err() == nil {
+			err = q.complete(worker, item)
+			isCompleted.Store(err == nil)
 		}
 		return err
 	})
-	if isCompleted {
+	if isCompleted.Load() {
 		// The completion deletes the claim's znode, which looks like a loss.
 		return nil
 	}
 	return err
 }
 
-// claim is a worker's hold on an entry: an ephemeral znode in taken, and normally an attempt record.
-type claim struct {
-	*Lock
-	data   []byte
-	record attemptRecord
-	// recordPath is empty if the worker may not write attempt records.
-	recordPath string
-}
-
-// complete removes the entry. It uses the session of the claim, so it fails if the claim was lost.
-func (c *claim) complete() error {
-	n := c.node
-	inSession := setter(func(o *options) { o.sessionID, o.isRecipe = n.stat.OwnerSessionID, true })
-	ops := []Op{OpDelete(n.path, inSession), OpDelete(c.path)}
-	if c.recordPath != "" {
-		ops = append(ops, OpDelete(c.recordPath))
+// complete removes the item, after the client's earlier writes.
+func (q *Queue) complete(worker *participant, item *pb.TakeItemResponse) error {
+	if err := worker.followEarlierRequests(idempotent); err != nil {
+		return atPath(err, q.path)
 	}
-	if err := n.followEarlierRequests(idempotent); err != nil {
-		return atPath(err, c.path)
-	}
-	_, err := n.client.Multi(context.Background(), ops...)
-	if c.recordPath != "" && (codeOf(err) == ErrNoNode || codeOf(err) == ErrNoAuth) {
-		_, err = n.client.Multi(context.Background(), ops[:2]...)
-	}
+	request := &pb.CompleteItemRequest{Path: q.client.root.absolute(q.path), Id: worker.id, Token: item.Token, Item: item.Item}
+	err := worker.call(context.Background(), idempotent, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+		request.Call = call
+		response, err := stub.CompleteItem(ctx, request)
+		return response.GetZxid(), err
+	})
 	switch codeOf(err) {
-	case 0:
-		n.isDeleted.Store(true)
-	case ErrNoNode, ErrSessionExpired:
-		return newError(ErrLockLost, c.path, "the claim or the item is gone").causedBy(err)
+	case ErrLockExpired, ErrSessionExpired:
+		return newError(ErrLockLost, q.path, "the claim or the item is gone").causedBy(err)
+	case ErrOperationTimeout, ErrClosed:
+		return newError(ErrOutcomeUnknown, q.path, "the item may have been removed; otherwise it is delivered again").causedBy(err)
 	}
 	return err
-}
-
-// backOff records the delay after a failed attempt, unless a later attempt has changed the record.
-func (c *claim) backOff(o *options) {
-	if c.recordPath == "" || c.record.Count < 2 {
-		return
-	}
-	record := c.record
-	record.DelayMs = ceilMillis(retryDelay(record.Count, o.delay, o.maxDelay))
-	data, _ := json.Marshal(record)
-	ctx, cancel := context.WithTimeout(context.Background(), cleanupTimeout)
-	defer cancel()
-	c.node.client.Set(ctx, c.recordPath, data, IfVersion(record.stat.Version), asInternal)
 }

@@ -38,6 +38,8 @@ type call struct {
 	path string
 	// silence replaces defaultSilence unless it is 0.
 	silence time.Duration
+	// wait is how long the request asks the replica to block. Such an attempt also ends if its connection is retired.
+	wait time.Duration
 	// isControl selects the control connection.
 	isControl bool
 	// anonymous is true if the request carries no credentials.
@@ -204,9 +206,13 @@ func (r *retrier) attemptContext(ctx context.Context, conn *connection) (context
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)/2)
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	probing, stopProbing := context.WithTimeout(ctx, max(limit, silence))
-	timer := time.AfterFunc(silence/3, func() {
+	owner := context.Background()
+	if r.call.wait > 0 {
+		owner = conn.inUse
+	}
+	ctx, cancel := bind(ctx, owner)
+	probing, stopProbing := context.WithTimeout(ctx, r.call.wait+max(limit, silence))
+	timer := time.AfterFunc(r.call.wait+silence/3, func() {
 		defer cancel()
 		// Large messages on the data connection also delay the control connection, if they fill a queue in the network.
 		own, data := conn.meter.gauge(), r.client.pool.gauge()
