@@ -53,6 +53,7 @@ function writeBuild(directory: string): void {
     'application/src/main/java/example/Reports.java': spring('java'),
     'application/src/main/java/Quickstart.java': quickstart('java'),
     'application/src/main/java/Worker.java': guideBlock('java.md', 'Elections, discovery and watches', 'java'),
+    'application/src/main/java/Mailer.java': guideBlock('java.md', 'Queues', 'java'),
     'application/src/test/java/ReportTest.java': junit('java'),
     'application/src/test/java/ExtensionTest.java': readFileSync(recordedFile(LATEST_COMMIT, 'java/ExtensionTest.java'), 'utf8'),
     'application/src/test/java/ClientProgram.java': readFileSync(recordedFile(LATEST_COMMIT, 'java/ClientProgram.java'), 'utf8'),
@@ -143,7 +144,7 @@ function writeBuild(directory: string): void {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
     const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
-    const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest'];
+    const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest', 'WorkQueueTest'];
     for (const name of [...ofExtension, ...ofClient, 'GuideProgramsTest', 'ReportTest', 'ExtensionTest', 'ClientProgramTest']) {
       expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in (\\S*\\.)?${name}$`, 'm'));
     }

@@ -1,5 +1,5 @@
 /** The features that a client may lack. README.md lists the scenarios that need each. */
-export type Capability = 'sessionStream' | 'queuesAndBarriers' | 'quotas' | 'kazooNaming';
+export type Capability = 'sessionStream' | 'barriers' | 'quotas' | 'kazooNaming';
 
 /** A scenario, or another check that runs once per client. */
 export interface Needs {
@@ -13,12 +13,6 @@ interface Lacks {
 /** Marks a check that applies only to clients with `capability`. No test is declared for the others. */
 export function needing<Check extends object>(capability: Capability, check: Check): Check & Needs {
   return Object.assign(check, { needs: capability });
-}
-
-/** Marks every check of a table. */
-export function allNeeding<Table extends Readonly<Record<string, object>>>(capability: Capability, table: Table): Table {
-  for (const check of Object.values(table)) needing(capability, check);
-  return table;
 }
 
 export function appliesTo({ lacks = [] }: Lacks, { needs }: Needs): boolean {

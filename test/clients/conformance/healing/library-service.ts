@@ -160,7 +160,7 @@ const libraryObjects: Readonly<Record<string, Opener>> = {
       };
     }),
 
-  'a queue worker': needing('queuesAndBarriers', ({ stage, client, path }) =>
+  'a queue worker': ({ stage, client, path }) =>
     repeatedWait(async () => {
       await healed(() => childCount(stage.admin, `${path}/line`), 0);
       const taking = client.open('queueTake', { path });
@@ -173,9 +173,8 @@ const libraryObjects: Readonly<Record<string, Opener>> = {
         await item.ask('release');
       };
     }),
-  ),
 
-  'a barrier': needing('queuesAndBarriers', ({ stage, client, path }) =>
+  'a barrier': needing('barriers', ({ stage, client, path }) =>
     repeatedWait(async () => {
       await stage.admin.create(`${path}/barrier`, null);
       const waiting = client.call('barrierWait', { path: `${path}/barrier` });

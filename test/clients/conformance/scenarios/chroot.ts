@@ -1,4 +1,3 @@
-import { needing } from '../capabilities';
 import { fromBase64 } from '../driver';
 import { eventually, failure, type Scenarios } from '../scenario';
 
@@ -41,9 +40,12 @@ export const chrootScenarios: Scenarios = {
     expect((await failure(connect({ endpoints, chroot: '/other' }), 'BADARGUMENTS', 'OTHER')).message).toContain('chroot');
   },
 
-  'a chroot applies to queues': needing('queuesAndBarriers', async ({ admin, connect, root }) => {
+  'a chroot applies to queues': async ({ admin, connect, root }) => {
     const client = await connect({ chroot: `${root}/app` });
     await client.call('queuePut', { path: '/queue', data: 'item' });
     expect(await admin.exists(`${root}/app/queue/entries`, { consistency: 'linearizable' })).toMatchObject({ numChildren: 1 });
-  }),
+    const item = await client.open('queueTake', { path: '/queue' });
+    expect(item.result.data).toBe('item');
+    await item.ask('release');
+  },
 };

@@ -1,4 +1,3 @@
-import { allNeeding } from '../capabilities';
 import { upTo, type ScenarioContext, type Scenarios } from '../scenario';
 
 const ITEM = 'x'.repeat(1_000);
@@ -39,7 +38,7 @@ async function expectLevelCost(context: ScenarioContext, directory: string, name
   expect(few).toBeLessThan(20 * ITEM.length);
 }
 
-export const queueCostScenarios: Scenarios = allNeeding<Scenarios>('queuesAndBarriers', {
+export const queueCostScenarios: Scenarios = {
   'the cost of a take does not grow with the number of delayed items': (context) =>
     expectLevelCost(context, 'delayed', `entry-100-${DAY_MS}ms-`),
 
@@ -70,4 +69,4 @@ export const queueCostScenarios: Scenarios = allNeeding<Scenarios>('queuesAndBar
     expect(await take(20)).toEqual(named('soon', 20));
     expect(await admin.exists(`${path}/delayed`, { consistency: 'linearizable' })).toMatchObject({ numChildren: 40 });
   },
-});
+};

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.Message;
 import grove.v1.Coordination.CallOptions;
-import grove.v1.Recipe.HoldRequest;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.util.function.Consumer;
@@ -82,7 +81,8 @@ final class Calls {
 
     /** Returns the nanoseconds for which a request asks the replica to wait. */
     private static long waitOf(Message request) {
-        return request instanceof HoldRequest hold ? MILLISECONDS.toNanos(hold.getWaitMs()) : 0;
+        var field = request.getDescriptorForType().findFieldByName("wait_ms");
+        return field == null ? 0 : MILLISECONDS.toNanos((Integer) request.getField(field));
     }
 
     /** Ends a failed attempt, and leaves its replica if the failure is the replica's or the connection's. */

@@ -3,9 +3,11 @@ package grovekeeper;
 import static grove.v1.RecipeServiceGrpc.getHoldMethod;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.google.protobuf.Message;
 import grove.v1.Coordination.CallOptions;
 import grove.v1.Recipe.*;
 import grovekeeper.GroveException.Code;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -15,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * One ID of the Hold call, and thus at most one lock node: from its first request until its release. The node belongs to the
  * client's session, so it does not expire by itself, and every claim must be released.
  */
-final class Claim {
+sealed class Claim permits ItemClaim {
     static final String SESSION_ENDED = "the session has ended";
 
     final Core core;
@@ -27,10 +29,13 @@ final class Claim {
     /** The end of the lock's validity, measured from the sending of a request. It has passed while the caller waits. */
     volatile Moment validUntil = Moment.now();
 
-    private final CallOptions options;
+    final CallOptions options;
     private final AtomicBoolean isReleasing = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
     private volatile boolean wasGranted;
+
+    /** A response, and the time at which its request was sent. */
+    record Reply(HoldResponse response, Moment sent) {}
 
     Claim(Core core, String path, HoldRequest template, Deadline deadline) throws InterruptedException {
         this.core = core;
@@ -59,7 +64,7 @@ final class Claim {
 
     /** Creates or renews the lock node, and waits for the lock for up to {@code waitMs}, which must be positive. */
     HoldState hold(Calls calls, long waitMs, Deadline deadline) throws InterruptedException {
-        var answer = send(calls, request.toBuilder().setWaitMs((int) waitMs), deadline);
+        var answer = sendHold(calls, (int) waitMs, deadline);
         response = answer != null && hasSession()
                 ? answer.response()
                 : HoldResponse.newBuilder()
@@ -68,7 +73,7 @@ final class Claim {
                         .build();
         if (response.getState() == HoldState.HOLD_STATE_HELD) {
             wasGranted = true;
-            validUntil = validUntil.orLater(answer.rpc().sent.plusMillis(response.getValidMs()));
+            validUntil = validUntil.orLater(answer.sent().plusMillis(response.getValidMs()));
         }
         if (request.getToken() == 0) {
             request = request.toBuilder().setToken(response.getToken()).build();
@@ -77,10 +82,25 @@ final class Claim {
     }
 
     /** Returns null if the session has ended. */
-    private Calls.Answer<HoldResponse> send(Calls calls, HoldRequest.Builder message, Deadline deadline)
-            throws InterruptedException {
+    Reply sendHold(Calls calls, int waitMs, Deadline deadline) throws InterruptedException {
+        var answer = send(
+                calls, getHoldMethod(), request.toBuilder().setWaitMs(waitMs).build(), deadline);
+        return answer == null ? null : new Reply(answer.response(), answer.rpc().sent);
+    }
+
+    void sendRelease(Deadline deadline) throws InterruptedException {
+        send(
+                core.queueing,
+                getHoldMethod(),
+                request.toBuilder().setRelease(true).clearData().build(),
+                deadline);
+    }
+
+    /** Returns null if the session has ended. */
+    <Q extends Message, R> Calls.Answer<R> send(
+            Calls calls, MethodDescriptor<Q, R> method, Q message, Deadline deadline) throws InterruptedException {
         try {
-            return calls.send(getHoldMethod(), message.build(), options, deadline, failure -> {});
+            return calls.send(method, message, options, deadline, failure -> {});
         } catch (GroveException e) {
             if (e.code() != Code.SESSIONEXPIRED) {
                 throw e;
@@ -96,6 +116,12 @@ final class Claim {
             releaseInBackground();
             released.await(Lifecycle.CLOSE_WAIT.toNanos(), NANOSECONDS);
         });
+    }
+
+    /** Records that no release is needed any more. */
+    void onReleased() {
+        isReleasing.set(true);
+        released.countDown();
     }
 
     void releaseInBackground() {
@@ -124,7 +150,7 @@ final class Claim {
                 if (wasGranted && isLock()) {
                     core.settleWrites(deadline);
                 }
-                send(core.queueing, request.toBuilder().setRelease(true).clearData(), deadline);
+                sendRelease(deadline);
                 core.requests.onLockChange();
                 return;
             } catch (GroveException e) {

@@ -17,13 +17,21 @@ final class Contender {
 
     private final Core core;
     private final String path;
-    private final HoldRequest template;
+    private final ClaimFactory claims;
     private Claim claim;
 
+    interface ClaimFactory {
+        Claim create(Deadline deadline) throws InterruptedException;
+    }
+
     Contender(Core core, String path, HoldRequest template) {
+        this(core, path, deadline -> new Claim(core, path, template, deadline));
+    }
+
+    Contender(Core core, String path, ClaimFactory claims) {
         this.core = core;
         this.path = path;
-        this.template = template;
+        this.claims = claims;
     }
 
     /** Joins the queue, and waits. Returns nothing if others still hold the lock after {@code wait}. */
@@ -73,7 +81,7 @@ final class Contender {
     private void step(long waitMs, Deadline deadline) throws InterruptedException {
         try {
             deadline.slice(0);
-            claim = claim == null ? new Claim(core, path, template, deadline) : claim;
+            claim = claim == null ? claims.create(deadline) : claim;
             if (claim.hold(core.queueing, waitMs, deadline) == HoldState.HOLD_STATE_LOST) {
                 leave();
             }

@@ -140,6 +140,11 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return new Discovery(new Cache(this, path, 1, (changed, node) -> {}), path);
     }
 
+    /** Returns the queue at {@code path}, which is created on first use. */
+    public WorkQueue queue(String path) {
+        return new WorkQueue(this, path);
+    }
+
     /** The field {@code election} gives the lock node a name for which Curator's LeaderLatch waits. */
     private static HoldRequest candidacy(byte[] data) {
         return LockKind.EXCLUSIVE.request.toBuilder()

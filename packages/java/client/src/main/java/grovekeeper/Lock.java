@@ -87,8 +87,12 @@ public final class Lock implements AutoCloseable {
             Lifecycle.despiteInterrupt(this::checkNode);
         }
         if (!release()) {
-            throw GroveException.of(Code.LOCKLOST, claim.path, end.get());
+            throw lossError();
         }
+    }
+
+    GroveException lossError() {
+        return GroveException.of(Code.LOCKLOST, claim.path, end.get());
     }
 
     /** A release does not show whether the lock node was deleted since the last renewal. */
@@ -111,13 +115,18 @@ public final class Lock implements AutoCloseable {
 
     /** Returns false if the lock was lost. */
     boolean release() {
-        boolean wasHeld = isHeld() && end.compareAndSet(null, RELEASED);
-        claim.core.guard.held.remove(this);
-        if (wasHeld) {
-            nextRenewal.cancel(false);
+        if (stopHolding()) {
             claim.release();
         }
         return end.get().equals(RELEASED);
+    }
+
+    /** Ends the lock and its renewal, but keeps its node. Returns true if it was held until now. */
+    boolean stopHolding() {
+        boolean wasHeld = isHeld() && end.compareAndSet(null, RELEASED);
+        claim.core.guard.held.remove(this);
+        nextRenewal.cancel(false);
+        return wasHeld;
     }
 
     /** Renews after a sixth of the remaining validity, which is about a tenth of the session timeout. */

@@ -27,11 +27,16 @@ final class Requests {
     private final AtomicLong lockChanges = new AtomicLong();
 
     private final AtomicLong lockChangesSeen = new AtomicLong();
-    /** The request IDs of the writes whose callers have given up, and which could still take effect. */
-    private final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
+    /** One for each write whose caller has given up, and which could still take effect. */
+    private final Set<Settlement> abandoned = ConcurrentHashMap.newKeySet();
 
     /** Until then, {@code highestZxid} is recent. Only a unary success counts, because a stream or an error may be stale. */
     private volatile Moment recentUntil = Moment.now();
+
+    /** A call after which a write can no longer take effect. */
+    interface Settlement {
+        void send(Deadline deadline) throws InterruptedException;
+    }
 
     Requests(Calls calls, Chroot chroot) {
         this.chroot = chroot;
@@ -91,12 +96,24 @@ final class Requests {
     <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, CallOptions options, Deadline deadline)
             throws InterruptedException {
-        settleAbandonedWrites(deadline);
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
         ByteString id = ByteString.copyFrom(random);
+        CallOptions call = options.toBuilder().setRequestId(id).build();
+        return write(method, request, path, call, deadline, limit -> useUp(id, limit));
+    }
+
+    /** Sends a write that has its ID already. */
+    <Q extends Message, R extends Message> R write(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            String path,
+            CallOptions options,
+            Deadline deadline,
+            Settlement settlement)
+            throws InterruptedException {
+        settleAbandonedWrites(deadline);
         CallOptions call = options.toBuilder()
-                .setRequestId(id)
                 .setZxidBeforeFirstAttempt(recentZxid(calls, deadline))
                 .build();
         Moment began = Moment.now();
@@ -124,25 +141,28 @@ final class Requests {
                     "the write may have been applied; read the znode to find out. The cause was " + e.getMessage());
         } finally {
             if (isOpen.get()) {
-                abandoned.add(id);
+                abandoned.add(settlement);
             }
         }
     }
 
     /**
-     * Makes the outcome of each abandoned write final, so that it cannot overtake a later call. A multi that changes nothing
-     * uses up the write's request ID. If the write was first, the cluster rejects the multi instead. Once that
-     * ID is evicted, the write's own zxid makes the cluster refuse it.
+     * A multi that changes nothing uses up a write's request ID. If the write was first, the cluster rejects the multi instead.
+     * Once that ID is evicted, the write's own zxid makes the cluster refuse it.
      */
+    private void useUp(ByteString id, Deadline deadline) throws InterruptedException {
+        var check = MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(chroot.absolute("/")));
+        var request = MultiRequest.newBuilder().addParts(check).build();
+        var options = CallOptions.newBuilder().setRequestId(id).build();
+        observe(calls.send(CoordinationServiceGrpc.getMultiMethod(), request, options, deadline, failure -> {})
+                .response());
+    }
+
+    /** Makes the outcome of each abandoned write final, so that it cannot overtake a later call. */
     void settleAbandonedWrites(Deadline deadline) throws InterruptedException {
-        for (var ids = abandoned.iterator(); ids.hasNext(); ids.remove()) {
-            var check =
-                    MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(chroot.absolute("/")));
-            var request = MultiRequest.newBuilder().addParts(check).build();
-            var options = CallOptions.newBuilder().setRequestId(ids.next()).build();
+        for (var settlements = abandoned.iterator(); settlements.hasNext(); settlements.remove()) {
             try {
-                observe(calls.send(CoordinationServiceGrpc.getMultiMethod(), request, options, deadline, failure -> {})
-                        .response());
+                settlements.next().send(deadline);
             } catch (GroveException e) {
                 if (!e.failure.isDefinite() && e.code() != Code.NOAUTH && e.code() != Code.OUTCOMEUNKNOWN) {
                     throw e;

@@ -25,6 +25,15 @@ class GuideProgramsTest {
     }
 
     @Test
+    void theMailerCompletesItsItem() throws Exception {
+        Mailer.main(replica.endpoints().toArray(String[]::new));
+        try (var grove = GroveClient.connect(replica.endpoints().get(0))) {
+            assertEquals(0, grove.queue("/queues/mail").size());
+            assertEquals(1, grove.children("/queues/mail").stream().filter(name -> name.startsWith("sent-")).count());
+        }
+    }
+
+    @Test
     void theWorkerLeadsAndCleansUpAfterItsWatchHasFired() throws Exception {
         try (var grove = GroveClient.connect(replica.endpoints().get(0)); var status = grove.watch("/status")) {
             grove.put("/config/title", "Sales".getBytes(UTF_8), CreateOption.PARENTS);

@@ -50,6 +50,12 @@ final class Handles {
         return object();
     }
 
+    static Object takeItem(GroveClient client, Request request) throws Exception {
+        var item = new HeldItem();
+        OPEN.put(request.id(), item);
+        return item.take(client.queue(request.path()), request);
+    }
+
     /** The protocol reports a lock that is still busy as an error. */
     @SuppressWarnings("serial")
     static final class Busy extends RuntimeException {}
@@ -58,6 +64,10 @@ final class Handles {
         AutoCloseable handle = OPEN.get(request.number("handle"));
         return switch (request.text("op")) {
             case "held" -> object("held", ((Lock) handle).isHeld(), "token", ((Lock) handle).token());
+            case "reject" -> {
+                ((HeldItem) handle).end(false);
+                yield object();
+            }
             case "cached" -> {
                 Map<String, String> nodes = new HashMap<>();
                 ((Cache) handle).nodes().forEach(node -> nodes.put(node.path(), Output.base64(node.data())));

@@ -9,10 +9,12 @@ import grovekeeper.GroveBuilder;
 import grovekeeper.GroveClient;
 import grovekeeper.Lock;
 import grovekeeper.SessionState;
+import grovekeeper.WorkQueue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -66,6 +68,15 @@ public final class Main {
             case "cancel" -> RUNNING.get(request.number("request")).interrupt();
             case "watch", "cache", "discover", "lock", "lead", "observeLeader", "register" -> {
                 return Handles.open(client, request);
+            }
+            case "queuePut" ->
+                client.queue(request.path())
+                        .put(
+                                request.data(),
+                                request.has("priority") ? request.number("priority") : WorkQueue.DEFAULT_PRIORITY,
+                                request.duration("delayMs").orElse(Duration.ZERO));
+            case "queueTake" -> {
+                return Handles.takeItem(client, request);
             }
             case "leader" -> {
                 return object("leader", Handles.describe(client.leader(request.path())));
