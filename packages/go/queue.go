@@ -123,7 +123,7 @@ func (q *Queue) complete(worker *participant, item *pb.TakeItemResponse) error {
 		return atPath(err, q.path)
 	}
 	request := &pb.CompleteItemRequest{Path: q.client.root.absolute(q.path), Id: worker.id, Token: item.Token, Item: item.Item}
-	err := worker.call(context.Background(), idempotent, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+	err := worker.call(q.client.ctx, idempotent, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
 		request.Call = call
 		response, err := stub.CompleteItem(ctx, request)
 		return response.GetZxid(), err
