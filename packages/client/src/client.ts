@@ -30,6 +30,7 @@ import type { OperationOf } from './operations';
 import { checkReadParts, closeTypes, removeWatchesTypes } from './option-types';
 import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
 import { addPersistentWatch } from './persistent-watch';
+import { RecipeCalls, type RecipeTransport } from './recipe-calls';
 import { RequestSender, noOptions, signalOf } from './request-sender';
 import { changed, created, deleted, done, found, listed, outcomesOf, read, stored } from './result-mappers';
 import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
@@ -67,6 +68,8 @@ export class GroveClient implements AsyncDisposable {
    * @internal
    */
   readonly unordered: GroveClient;
+  /** @internal */
+  readonly recipeCalls: RecipeCalls;
   private readonly sender: RequestSender;
   private readonly auth: SessionAuth;
 
@@ -76,7 +79,9 @@ export class GroveClient implements AsyncDisposable {
    */
   constructor(
     private readonly core: SessionCore,
-    private readonly streamOptions: Pick<HistoryConnection, 'endpoints' | 'credentials' | 'clientName'>,
+    private readonly streamOptions: Pick<HistoryConnection, 'endpoints' | 'credentials' | 'clientName'> & {
+      readonly recipeTransport?: RecipeTransport;
+    },
     transport: Pick<GrpcTransport, 'token'> = { token: null },
     ordered?: GroveClient,
   ) {
@@ -88,6 +93,7 @@ export class GroveClient implements AsyncDisposable {
     this.history =
       ordered?.history ??
       new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite }));
+    this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core, streamOptions, streamOptions.recipeTransport);
     this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }
 

@@ -55,3 +55,7 @@ export type { ReadPart, ReplicaStatus, SavedSnapshotHeader, ServerInfo, Stat, Wa
 export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RevokedCertificate, RightName } from '@grove/wire';
 export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryPoint, HistoryRange } from '@grove/wire';
 export type { PastZnode, RestoreAction, RestoreStep } from '@grove/wire';
+/** @internal */
+export type { RecipeFields, RecipeTransport } from './recipe-calls';
+/** @internal */
+export type { RecipeMethod, RecipeResponse } from '@grove/wire';

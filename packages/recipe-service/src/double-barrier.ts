@@ -1,11 +1,9 @@
 import { ErrorCode, type Encodable, type RecipeRequest, type RecipeResponse, type Stat } from '@grove/wire';
 import { waitMsOf } from './confirmation';
 import type { LiveIndex } from './live-index';
-import { createLockPath } from './lock-path';
 import type { MemberIndex } from './member-index';
 import { LOST, type Participant } from './participant';
-import type { CallerAuth, Failure } from './ports';
-import { awaiting, check, fail, type Task } from './task';
+import { check, type Task } from './task';
 
 const NO_BYTES = new Uint8Array(0);
 /** The multi that forms a group must fit in one request. */
@@ -15,15 +13,11 @@ const LEAVE_TIMEOUT_MS = 10_000;
 export function* enterBarrier(
   member: Participant,
   request: RecipeRequest<'EnterBarrier'>,
-  auth: CallerAuth,
 ): Task<Encodable<RecipeResponse<'EnterBarrier'>>> {
   const { path, members, token, acl } = request;
-  const { calls, barriers } = member.deps;
+  const { barriers } = member.deps;
   check(members >= 1 && members <= MEMBERS_MAX, `members must be from 1 to ${MEMBERS_MAX}, not ${members}`);
-  if (token === 0 && member.peek(path) === null) {
-    const failure = yield* awaiting<Failure | null>((resume) => createLockPath(calls, path, auth, () => true, resume, acl));
-    if (failure !== null) fail(failure);
-  }
+  if (token === 0 && member.peek(path) === null) yield* member.createPath(acl);
   const deadlineMs = yield* member.enter(request, false);
   const before = member.peek();
   if (deadlineMs === null || before === null) return LOST;

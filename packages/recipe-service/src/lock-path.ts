@@ -1,7 +1,7 @@
 import { CREATED_PARENTS_MAX } from '@grove/engine';
 import { ErrorCode, type Acl } from '@grove/wire';
 import type { Failure, CallerAuth } from './ports';
-import type { TreeCalls } from './tree-calls';
+import type { CallDetails, TreeCalls } from './tree-calls';
 
 const NO_BYTES = new Uint8Array(0);
 const CALLER_LEFT: Failure = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' };
@@ -21,7 +21,7 @@ export function createLockPath(
   auth: CallerAuth,
   shouldContinue: () => boolean,
   done: (failure: Failure | null) => void,
-  acl: readonly Acl[] = [],
+  { acl = [], ...details }: Pick<CallDetails, 'session'> & { readonly acl?: readonly Acl[] } = {},
 ): void {
   const create = (each: string, parentsLeft: number, callback: typeof done, hasParent = false): void => {
     if (!shouldContinue()) {
@@ -41,6 +41,7 @@ export function createLockPath(
           create(parent, parentsLeft - 1, (failure) => (failure === null ? create(each, 0, callback, true) : callback(failure)));
         }
       },
+      details,
     );
   };
   const start = (): void => create(path, CREATED_PARENTS_MAX, done);
@@ -53,6 +54,6 @@ export function createLockPath(
   if (anchor === '') start();
   else {
     const onRead = ({ code }: { readonly code: number }): void => (code === ErrorCode.NONODE ? done(TOO_DEEP) : start());
-    calls.do({ type: 'exists', path: anchor, watch: false }, auth, onRead, { linearizable: true });
+    calls.do({ type: 'exists', path: anchor, watch: false }, auth, onRead, { ...details, linearizable: true });
   }
 }

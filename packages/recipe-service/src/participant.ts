@@ -4,7 +4,8 @@ import { RECENT_FRACTION, confirmSession, renewalOf, waitMsOf, type Confirmation
 import type { RecipeServiceDeps } from './deps';
 import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
-import { asAuthenticated, type CallerAuth, type Result } from './ports';
+import { createLockPath } from './lock-path';
+import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
 import { awaiting, check, fail, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 
@@ -42,7 +43,7 @@ export class Participant {
   }
 
   /** Must be the first step. The credentials are verified once, because a call makes several requests. */
-  *authenticate(): Task<CallerAuth> {
+  *authenticate(): Task<void> {
     const { own, auth, request } = this;
     const { engine } = this.deps.ports;
     const problem = idProblem(request.id);
@@ -53,7 +54,7 @@ export class Participant {
         ? engine.authenticate(auth.caller, auth.credentials, done)
         : engine.authenticateInSession(own, auth.caller, auth.credentials, done),
     );
-    return (this.auth = asAuthenticated(auth, identities));
+    this.auth = asAuthenticated(auth, identities);
   }
 
   /** Returns a znode's Stat on this replica, without checking permissions. */
@@ -82,6 +83,16 @@ export class Participant {
   once(requestId = this.keys.requestId): CallDetails {
     const { zxidBeforeFirstAttempt, lockSessionId } = this.request.call;
     return { requestId, zxidBeforeFirstAttempt, lockSessionId };
+  }
+
+  /** Creates the request's path and its missing parents as containers. */
+  *createPath(acl: WaitRequest['acl']): Task<void> {
+    const { deps, request, auth, own } = this;
+    const options = { acl, ...(own && { session: own }) };
+    const failure = yield* awaiting<Failure | null>((resume) =>
+      createLockPath(deps.calls, request.path, auth, () => true, resume, options),
+    );
+    if (failure !== null) fail(failure);
   }
 
   /** Finds or creates the caller's znode, and renews its session. Returns when a wait must end, or null if the znode is gone. */

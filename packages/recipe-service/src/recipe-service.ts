@@ -19,7 +19,7 @@ import { layoutOf } from './work-queue/layout';
 import { takeItem } from './work-queue/take-item';
 
 type Handlers = {
-  readonly [Method in RecipeMethod]: (caller: Participant, request: RecipeRequest<Method>, auth: CallerAuth) => Task<object>;
+  readonly [Method in RecipeMethod]: (caller: Participant, request: RecipeRequest<Method>) => Task<object>;
 };
 
 const handlers: Handlers = {
@@ -70,7 +70,8 @@ export class RecipeService {
     const znodeOf = (prefix: string): string =>
       method.endsWith('Barrier') ? `${path}/${prefix}${MEMBER_TAG}` : `${layoutOf(path).line}/${prefix}worker`;
     function* serve(caller: Participant): Task<Encodable<RecipeResponse<Method>>> {
-      const response = yield* handlers[method](caller, request, yield* caller.authenticate());
+      yield* caller.authenticate();
+      const response = yield* handlers[method](caller, request);
       return { ...response, zxid: deps.ports.engine.appliedZxid } as Encodable<RecipeResponse<Method>>;
     }
     return runTask(serve(new Participant(deps, request, auth, znodeOf)), reply);

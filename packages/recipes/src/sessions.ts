@@ -267,8 +267,8 @@ export class Sessions {
   }
 }
 
-/** Waits until the new session's replica has applied `zxid`. The session never sees an older state after that. */
-async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
+/** Waits for the session's earlier requests, and until its replica has applied `zxid`. The session never sees an older state after that. */
+export async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
   try {
     await client.exists('/', { minZxid: zxid });
   } catch (error) {

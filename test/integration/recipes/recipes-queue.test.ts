@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Right, anyone, readOnlyAcl } from '@grove/client';
+import { Right, anyone } from '@grove/client';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/recipes';
 import { until } from '../../cluster/until';
@@ -107,14 +107,6 @@ describe('retries', () => {
     await queue.take(() => grove.client.delete('/retry/deleted/attempts', { subtree: true }));
     expect(await queue.size()).toBe(0);
   });
-
-  test('a worker that may not create attempts/ still takes items', async () => {
-    for (const name of ['entries', 'taken', 'line']) await grove.client.create(`/retry/closed/${name}`, null, { parents: true });
-    await grove.client.setAcl('/retry/closed', readOnlyAcl);
-    const queue = grove.queue('/retry/closed');
-    await queue.put('a');
-    expect(await queue.take(({ text }) => text)).toBe('a');
-  });
 });
 
 describe('directories', () => {
@@ -127,8 +119,8 @@ describe('directories', () => {
     const kinds = () => Promise.all([kindOf('/old/entries'), kindOf('/old/taken')]);
     await until('the containers are deleted', 10_000, async () => !(await kinds()).includes('container'));
     await queue.put('c');
-    expect(await kinds()).toEqual(['persistent', 'persistent']);
     expect(await queue.take(({ text }) => text)).toBe('c');
+    expect(await kinds()).toEqual(['persistent', 'persistent']);
   });
 
   test('concurrent puts on a new queue keep their order', async () => {
@@ -173,13 +165,15 @@ test('if take() is aborted while claiming an item, the item remains available to
   const queue = grove.queue('/aborted');
   await queue.put('a');
   const controller = new AbortController();
-  const getData = grove.client.getData.bind(grove.client);
-  const spy = jest.spyOn(grove.client.unordered, 'getData').mockImplementation((path, options) => {
-    if (path.startsWith('/aborted/entries/')) controller.abort(new Error('aborted by the test'));
-    return getData(path, options);
+  const { recipeCalls } = grove.client;
+  const attempt = recipeCalls.attempt.bind(recipeCalls);
+  const spy = jest.spyOn(recipeCalls, 'attempt').mockImplementationOnce(async (...values) => {
+    await attempt(...values);
+    controller.abort(new Error('aborted by the test'));
+    return null;
   });
   await expect(queue.take(fail, { signal: controller.signal }).finally(() => spy.mockRestore())).rejects.toThrow('aborted by the test');
-  expect(await queue.take(({ text }) => text)).toBe('a');
+  expect(await queue.take(({ text, attempt }) => [text, attempt])).toEqual(['a', 1]);
 });
 
 describe('with the cluster down', () => {

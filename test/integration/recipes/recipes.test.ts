@@ -110,10 +110,10 @@ describe('lock', () => {
     await expect(own.client.put('/recalled-data', '')).rejects.toMatchObject({ code: ErrorCode.LOCKEXPIRED });
   });
 
-  test("the loss of a waiting queue worker's internal lock does not block writes", async () => {
+  test("the loss of a waiting queue worker's znode does not block writes", async () => {
     await using own = await connectRecipes({ endpoints: grove.endpoints });
     const taken = own.queue('/searching').take(({ text }) => text);
-    await until('the worker searches', 5_000, () => own.client.checkWatches('/searching'));
+    await until('the worker waits', 5_000, async () => (await own.client.exists('/searching/line'))?.numChildren === 1);
     await other.client.delete('/searching/line', { subtree: true });
     await own.client.sync();
     await own.queue('/searching').put('item');

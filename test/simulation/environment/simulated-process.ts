@@ -1,8 +1,10 @@
-import { GroveClient, SessionCore, defaultSessionOptions } from '@grove/client';
-import type { ClientConnection, ConnectionEvents } from '@grove/client';
-import type { Caller } from '@grove/engine';
+import { ErrorCode, GroveClient, GroveError, SessionCore, defaultSessionOptions } from '@grove/client';
+import type { ClientConnection, ConnectionEvents, RecipeTransport } from '@grove/client';
+import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { RecipeService, type Result } from '@grove/recipe-service';
 import { Recipes, Sessions } from '@grove/recipes';
+import { messageCodec } from '@grove/wire';
 
 /**
  * A client process that runs the real recipes code, including its promises, in virtual time. After a pause, it resumes as Node does: it
@@ -90,6 +92,35 @@ export class SimulatedProcess {
     }
   }
 
+  private readonly callRecipeService: RecipeTransport = (endpoint, method, bytes, timeoutMs, signal) => {
+    const replica = this.run.cluster.replica(Number(endpoint));
+    const { engine, generation } = replica;
+    const request = messageCodec.decode(`${method}Request`, bytes);
+    return new Promise((resolve, reject) => {
+      let call: { cancel(): void } | undefined;
+      const toReplica = (fire: () => void): void =>
+        this.overNetwork(replica.id, () => replica.generation === generation && replica.whenAwake('messages', fire));
+      const abandon = (): void => {
+        reject(new GroveError(ErrorCode.OPERATIONTIMEOUT, ''));
+        toReplica(() => call?.cancel());
+      };
+      const timer = this.after(timeoutMs, abandon);
+      signal.addEventListener('abort', abandon);
+      const reply = (result: Result<object>): void => {
+        this.run.cluster.clock.cancel(timer as Parameters<TestCluster['clock']['cancel']>[0]);
+        if (result.ok) resolve(messageCodec.encode(`${method}Response`, result.value));
+        else reject(new GroveError(result.code, '', result.message, 0, result.retryAfterMs));
+      };
+      toReplica(() => {
+        if (engine === null || request === null) return;
+        const auth = { credentials: [], ...(this.caller && { caller: this.caller }) };
+        call = this.run
+          .recipeServiceOf(replica, engine)
+          .call(method, request, auth, (result) => this.overNetwork(replica.id, () => this.whenAwake('frames', () => reply(result))));
+      });
+    });
+  };
+
   private open(): Promise<GroveClient> {
     const { cluster } = this.run;
     const core = new SessionCore(
@@ -110,7 +141,7 @@ export class SimulatedProcess {
       const stop = core.onState((state) => {
         if (state !== 'CONNECTED') return;
         stop();
-        const client = new GroveClient(core, { endpoints: [] });
+        const client = new GroveClient(core, { endpoints: [], recipeTransport: this.callRecipeService });
         if (this.run.neverSuspends) {
           for (const view of [client, client.unordered])
             Object.defineProperty(view, 'state', { get: () => (core.state === 'SUSPENDED' ? 'CONNECTED' : core.state) });
@@ -126,6 +157,7 @@ export class SimulatedProcess {
 export class ProcessHost {
   /** Whether a process has just run. If so, its pending promise callbacks must run before time advances. */
   isTouched = false;
+  private readonly services = new WeakMap<EngineApi, RecipeService>();
   private readonly links = new Set<{ readonly replica: TestReplica; readonly drop: () => void }>();
 
   constructor(
@@ -133,6 +165,29 @@ export class ProcessHost {
     /** A deliberate bug for testing the simulator: if true, clients consider a session alive until they are notified of its end. */
     readonly neverSuspends = false,
   ) {}
+
+  recipeServiceOf(replica: TestReplica, engine: EngineApi): RecipeService {
+    const service = this.services.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
+    this.services.set(engine, service);
+    return service;
+  }
+
+  /** Returns a clock whose timers are suspended while the replica is paused and cancelled when its process exits. */
+  private clockOf(replica: TestReplica): Clock {
+    const { clock } = this.cluster;
+    const { engine } = replica;
+    const setTimer = (delayMs: number, fire: () => void): ReturnType<typeof clock.after> =>
+      clock.after(delayMs, () => {
+        if (replica.engine === engine) replica.whenAwake('timers', fire);
+      });
+    return {
+      nowMs: () => clock.nowMs,
+      wallMs: () => clock.nowMs,
+      setTimer,
+      clearTimer: (timer) => clock.cancel(timer as ReturnType<typeof clock.after>),
+      defer: (fire) => void setTimer(0, fire),
+    };
+  }
 
   /** Kills a replica and resets its clients' connections. */
   kill(replica: TestReplica): void {

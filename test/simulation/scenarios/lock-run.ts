@@ -1,7 +1,6 @@
-import type { Clock, EngineApi, Verifier } from '@grove/engine';
+import type { EngineApi, Verifier } from '@grove/engine';
 import { ROOT, address, requestChange } from '@grove/engine/dist/testing/member-commands';
 import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
-import { RecipeService } from '@grove/recipe-service';
 import { GroveError } from '@grove/client';
 import { ErrorCode, type HoldRequest, type HoldResponse, type MembershipChange } from '@grove/wire';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environment';
@@ -36,7 +35,6 @@ export class LockRun {
   readonly trace: Trace;
   private readonly cluster: TestCluster;
   private readonly host: ProcessHost;
-  private readonly holdings = new WeakMap<EngineApi, RecipeService>();
   /** The simulated process that runs the operator and the workload's timers. */
   private readonly main: SimulatedProcess;
   private readonly recipeProcesses: readonly SimulatedProcess[];
@@ -97,9 +95,7 @@ export class LockRun {
   private hold(replica: TestReplica, request: HoldRequest): Promise<HoldResponse | null> {
     const [user = ''] = new TextDecoder().decode(request.credentials[0]?.credential).split(':');
     return this.call<HoldResponse | null>(this.holdProcesses.get(user) ?? this.main, replica, (engine, done) => {
-      const holding = this.holdings.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
-      this.holdings.set(engine, holding);
-      holding.hold(request, { credentials: request.credentials }, (result) => {
+      this.host.recipeServiceOf(replica, engine).hold(request, { credentials: request.credentials }, (result) => {
         if (this.trace.enabled) this.trace.add(`r${replica.id}`, `Hold of ${user}: ${JSON.stringify(result, omitBytes)}`);
         done(result.ok ? result.value : null);
       });
@@ -123,23 +119,6 @@ export class LockRun {
         );
       });
     });
-  }
-
-  /** Returns a clock whose timers are suspended while the replica is paused and cancelled when its process exits. */
-  private clockOf(replica: TestReplica): Clock {
-    const { clock } = this.cluster;
-    const { engine } = replica;
-    const setTimer = (delayMs: number, fire: () => void): ReturnType<typeof clock.after> =>
-      clock.after(delayMs, () => {
-        if (replica.engine === engine) replica.whenAwake('timers', fire);
-      });
-    return {
-      nowMs: () => clock.nowMs,
-      wallMs: () => clock.nowMs,
-      setTimer,
-      clearTimer: (timer) => clock.cancel(timer as ReturnType<typeof clock.after>),
-      defer: (fire) => void setTimer(0, fire),
-    };
   }
 
   /** Removes a member, leaves it running for a while, and adds it again with an empty disk. */
