@@ -73,7 +73,9 @@ export async function adminCall<M extends Method>(
   call: Partial<CallOptions> = {},
 ): Promise<ResponseOf<M>> {
   checkOptions(options, unaryTypes);
-  const { endpoint, member } = typeof destination === 'string' ? { endpoint: destination, member: null } : destination;
+  // Whatever else an untyped caller passes is reported as an invalid endpoint.
+  const isRelayed = destination instanceof Object && 'member' in destination;
+  const { endpoint, member } = isRelayed ? destination : { endpoint: destination, member: null };
   const { signal } = options;
   // These two requests have no field for credentials, so they do not wait for a token source.
   const auth = method === 'Status' || method === 'GetServerInfo' ? [] : options.auth;
