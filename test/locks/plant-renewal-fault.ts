@@ -1,19 +1,24 @@
+import type { RecipeServiceDeps } from '@grove/recipe-service/dist/deps';
 import { HoldCall } from '@grove/recipe-service/dist/hold-call';
+import type { Task } from '@grove/recipe-service/dist/task';
 
 interface HoldCallSteps {
-  verify(...args: unknown[]): void;
-  confirm(): void;
+  readonly deps: RecipeServiceDeps;
+  verify: (this: HoldCallSteps, lockNode: unknown) => Task<void>;
+  confirm(lockNode: unknown): Task<unknown>;
 }
 
 /**
- * Injects a deliberate bug: the Hold RPC checks that the session is alive while it is still reading the lock node, instead of afterwards.
+ * Injects a deliberate bug: the Hold RPC checks that the session is alive first, and reads the lock node only if that check had to wait.
  * The RPC can therefore return HELD for a lock node that has been deleted.
  */
 export function plantRenewalFault(): void {
   const steps = HoldCall.prototype as unknown as HoldCallSteps;
   const { verify } = steps;
-  steps.verify = function (this: HoldCallSteps, ...args: unknown[]): void {
-    verify.apply(this, args);
-    this.confirm();
+  steps.verify = function* (lockNode) {
+    const { clock } = this.deps.ports;
+    const startMs = clock.nowMs();
+    yield* this.confirm(lockNode);
+    if (clock.nowMs() > startMs) yield* verify.call(this, lockNode);
   };
 }

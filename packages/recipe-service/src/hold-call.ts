@@ -1,26 +1,27 @@
-import type { TimerHandle } from '@grove/engine';
 import { parseLockNode } from '@grove/lock-rules';
-import { ErrorCode, type HoldRequest, type HoldResponse, type UnaryAnswer } from '@grove/wire';
+import { ErrorCode, type HoldRequest, type HoldResponse, type ResultOf } from '@grove/wire';
 import { CONFIRMATION_TIMEOUT_MS, confirmSession, renewalOf, waitMsOf, type Confirmation } from './confirmation';
+import type { RecipeServiceDeps } from './deps';
 import type { LockNodeRef } from './lock-node-cache';
 import type { CreatedLockNode, IdAlreadyUsed } from './lock-node-creator';
-import type { RecipeServiceDeps } from './deps';
-import { childOf, type PathQueue, type QueueListener } from './path-queue';
-import type { QueueView } from './path-queues';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
+import { childOf, type QueueListener } from './path-queue';
+import type { QueueView } from './path-queues';
+import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
 import type { QueueSnapshot } from './queue-snapshot';
 import { checkForeignSemaphores } from './semaphore-check';
 import { releaseInSession } from './session-release';
-import { asAuthenticated, type Failure, type Result, type CallerAuth } from './ports';
-
-type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
+import { TaskFailure, awaiting, check, fail, refuse, valueOf, type Task } from './task';
 
 /** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
 const EXEMPT_INTERVAL_MS = 100;
 const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
-const NO_BYTES = new Uint8Array(0);
+const NO_LEADER = { code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' };
+
+/** Ends a call with the state LOST. */
+class Lost extends Error {}
 
 /**
  * Serves one call of the Hold RPC, which acquires or renews a lock. The steps run strictly in order: find or create the lock node, verify
@@ -31,399 +32,235 @@ const NO_BYTES = new Uint8Array(0);
  * the leader confirmed the session. The caller counts `validMs` from the earlier moment at which it sent the request, so network delay can
  * only make the caller consider the lock expired sooner.
  */
-export class HoldCall implements QueueListener {
+export class HoldCall {
   private readonly keys: LockNodeKeys;
   private readonly arrivedMs: number;
   private isDone = false;
-  private lockNode: LockNodeRef | null = null;
-  private queue: PathQueue | null = null;
-  private order: QueueSnapshot | null = null;
-  private confirmation: Confirmation | null = null;
   private holds = false;
-  private timer: TimerHandle | null = null;
-  private hasWaited = false;
   private isExempt = false;
 
   constructor(
     private readonly deps: RecipeServiceDeps,
     private readonly request: HoldRequest,
     private auth: CallerAuth,
-    private readonly reply: (result: Result<HoldResponse>) => void,
   ) {
     this.keys = deriveLockNodeKeys(request.path, request.id);
     this.arrivedMs = deps.ports.clock.nowMs();
   }
 
-  start(): void {
-    const problem = validateRequest(this.request);
-    if (problem !== null) {
-      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message: problem });
-      return;
+  *run(): Task<HoldResponse> {
+    const { deps, request, keys } = this;
+    let reason = RELEASED;
+    try {
+      validate(request);
+      if (!request.release) return yield* this.acquire();
+      yield* request.session === undefined ? this.release() : releaseInSession(deps, request, request.session, keys, this.auth);
+    } catch (error) {
+      if (!(error instanceof Lost)) throw error;
+      reason = error.message;
+    } finally {
+      this.isDone = true;
     }
-    const { deps, request, keys, auth } = this;
-    const { session } = request;
-    if (session === undefined) this.lookUp();
-    else if (request.release) {
-      const released = this.onSuccess(() => this.lose(RELEASED));
-      releaseInSession(deps, request, session, keys, auth, released);
-    } else {
-      const authenticated = this.onSuccess((identities: readonly string[]) => {
-        this.auth = asAuthenticated(auth, identities);
-        this.lookUp();
-      });
-      deps.ports.engine.authenticateInSession(session, auth.caller, auth.credentials, authenticated);
-    }
+    deps.nodeCache.forget(keys.prefix);
+    return { state: 'lost', reason };
   }
 
-  private lookUp(): void {
+  private *acquire(): Task<HoldResponse> {
+    const { session } = this.request;
+    const { clock, engine } = this.deps.ports;
+    const { caller, credentials } = this.auth;
+    if (session !== undefined) {
+      const identities = yield* valueOf<readonly string[]>((done) => engine.authenticateInSession(session, caller, credentials, done));
+      this.auth = asAuthenticated(this.auth, identities);
+    }
+    const found = yield* this.find();
+    const { lockNode } = found;
+    // In the caller's session, the result of a create can be that of an earlier attempt, whose node may have been deleted since.
+    if (found.confirmation === null) yield* this.verify(lockNode);
+    let confirmation = found.confirmation ?? (yield* this.confirm(lockNode));
+    const isGranted = this.holds || parseLockNode(lockNode.znode)?.kind === 'instance';
+    const queued = isGranted ? null : yield* this.waitForLock(lockNode, waitMsOf(this.request.waitMs, confirmation.timeoutMs));
+    if (queued !== null) return { state: 'queued', ...lockNode, ...queued, zxid: engine.appliedZxid };
     const known = this.deps.nodeCache.get(this.keys.prefix);
-    if (known === undefined) this.find();
-    else {
+    if (known !== undefined) known.holds = true;
+    // The lock must stay valid long enough for the caller to renew it.
+    while (clock.nowMs() - confirmation.atMs > confirmation.timeoutMs / 3) confirmation = yield* this.confirm(lockNode);
+    return { state: 'held', ...lockNode, ...renewalOf(confirmation, this.arrivedMs), zxid: engine.appliedZxid };
+  }
+
+  private *release(): Task<void> {
+    const { engine } = this.deps.ports;
+    const { secret } = this.keys;
+    let sessionId: number;
+    try {
+      ({ sessionId } = (yield* this.find()).lockNode);
+    } catch (error) {
+      // A caller that has lost its access cannot look up its lock node, but its ID still authorizes closing the node's session.
+      const code = error instanceof TaskFailure ? error.failure.code : ErrorCode.OK;
+      sessionId = code === ErrorCode.AUTHFAILED || code === ErrorCode.NOAUTH ? engine.findSession(secret, this.request.token) : 0;
+      if (sessionId === 0) throw error;
+    }
+    yield* this.inSession(sessionId, RELEASED, (done) => engine.closeSession({ sessionId, sessionSecret: secret }, done));
+  }
+
+  /** Finds the caller's lock node, or creates it in a first call. */
+  private *find(): Task<CreatedLockNode> {
+    const { token, session } = this.request;
+    const known = this.deps.nodeCache.get(this.keys.prefix);
+    if (known !== undefined) {
       this.holds = known.holds;
       this.isExempt = this.arrivedMs - known.exemptMs >= EXEMPT_INTERVAL_MS;
       if (this.isExempt) known.exemptMs = this.arrivedMs;
-      this.onNodeFound(known.lockNode);
     }
+    const found = known === undefined ? yield* this.search() : { lockNode: known.lockNode, confirmation: null };
+    const { lockNode } = found;
+    if (known === undefined) this.deps.nodeCache.add(this.keys.prefix, lockNode);
+    check(token === 0 || token === lockNode.token, `the lock node for this ID has fencing token ${lockNode.token}, not ${token}`);
+    check(session === undefined || session.sessionId === lockNode.sessionId, OTHER_SESSION);
+    return found;
   }
 
-  /** Stops the call after the caller has disconnected. Operations already started run to completion. */
-  cancel(): void {
-    this.end();
-  }
-
-  private find(): void {
-    const { calls, ports } = this.deps;
-    const { token, path, session } = this.request;
-    const prefix = childOf(path, this.keys.prefix);
+  private *search(): Task<CreatedLockNode> {
+    const { request, keys, auth } = this;
+    const { calls, ports, nodeCreator } = this.deps;
+    const { token, path, session } = request;
+    const prefix = childOf(path, keys.prefix);
     this.isExempt =
       token !== 0 &&
       (session === undefined
-        ? ports.engine.findSession(this.keys.secret, token) !== 0
+        ? ports.engine.findSession(keys.secret, token) !== 0
         : ports.engine.ephemeralsOf(session.sessionId, path).some((each) => each.startsWith(prefix)));
-    calls.waitForZxid(
-      token,
-      path,
-      this.auth,
-      this.onSuccess(() => this.readQueue(token, (seen) => this.onQueueRead(seen))),
-      { isExempt: this.isExempt },
-    );
+    yield* valueOf((done) => calls.waitForZxid(token, path, auth, done, { isExempt: this.isExempt }));
+    const { order } = yield* this.readQueue(token);
+    let name = order.find(keys.prefix);
+    if (name === null && token === 0) {
+      const outcome = yield* request.release
+        ? valueOf<IdAlreadyUsed | null>((done) => nodeCreator.consumeId(request, keys, auth, done))
+        : this.create(order);
+      if (outcome !== null && 'lockNode' in outcome) return outcome;
+      // The ID was used before, possibly in a call to another replica.
+      if (outcome !== null) name = (yield* this.readQueue(outcome.takenZxid)).order.find(keys.prefix);
+    }
+    if (name === null) throw new Lost(token !== 0 ? NODE_GONE : request.release ? RELEASED : ID_ALREADY_USED);
+    const znode = childOf(path, name);
+    const { stat } = yield* this.read(znode, auth);
+    return { lockNode: { znode, token: stat.czxid, sessionId: stat.ownerSessionId }, confirmation: null };
   }
 
-  private readQueue(zxid: number, callback: (seen: QueueView) => void): void {
-    this.deps.queues.read(this.request.path, zxid, this.auth, this.onSuccess(callback));
-  }
-
-  private onQueueRead({ order }: QueueView): void {
-    const { request, keys, deps } = this;
-    const name = order.find(keys.prefix);
-    if (name !== null) this.readLockNode(name);
-    else if (request.token !== 0) this.lose(NODE_GONE);
-    else if (request.release) {
-      const spent = this.onSuccess((taken: IdAlreadyUsed | null) =>
-        taken === null ? this.lose(RELEASED) : this.findExistingNode(taken, RELEASED),
-      );
-      deps.nodeCreator.consumeId(request, keys, this.auth, spent);
-    } else this.createNode(order);
-  }
-
-  private createNode(order: QueueSnapshot): void {
+  private *create(order: QueueSnapshot): Task<CreatedLockNode | IdAlreadyUsed> {
     const { request, keys, auth, deps } = this;
     const kind = request.kind ?? 'exclusive';
-    const message = order.refusal(kind);
-    if (message !== null) {
-      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
-      return;
-    }
-    const done = this.onSuccess((created: CreatedLockNode | IdAlreadyUsed) =>
-      'lockNode' in created ? this.onCreated(created) : this.findExistingNode(created, ID_ALREADY_USED),
+    refuse(order.refusal(kind));
+    if (kind !== 'instance' && order.hasForeignPermits) yield* checkForeignSemaphores(deps.calls, request.path, order.zxid, auth);
+    return yield* valueOf((done) =>
+      deps.nodeCreator.make({ request, keys, auth, exists: order.exists, isNeeded: () => !this.isDone, done }),
     );
-    const create = (): void => deps.nodeCreator.make({ request, keys, auth, exists: order.exists, isNeeded: () => !this.isDone, done });
-    if (kind === 'instance' || !order.hasForeignPermits) create();
-    else checkForeignSemaphores(deps.calls, request.path, order.zxid, auth, this.onSuccess(create));
-  }
-
-  private onCreated({ lockNode, confirmation }: CreatedLockNode): void {
-    this.deps.nodeCache.add(this.keys.prefix, lockNode);
-    this.lockNode = lockNode;
-    this.confirmation = confirmation;
-    // In the caller's session, the result can be that of an earlier attempt, whose node may have been deleted since.
-    if (confirmation === null) this.onNodeFound(lockNode);
-    else this.waitForLock(lockNode);
-  }
-
-  /** Looks for the existing lock node of a caller whose ID has already been used, possibly in a call to another replica. */
-  private findExistingNode({ takenZxid }: IdAlreadyUsed, reason: string): void {
-    this.readQueue(takenZxid, ({ order }) => {
-      const name = order.find(this.keys.prefix);
-      if (name === null) this.lose(reason);
-      else this.readLockNode(name);
-    });
-  }
-
-  private readLockNode(name: string): void {
-    const znode = childOf(this.request.path, name);
-    this.readData(znode, this.auth, ({ code, message, retryAfterMs, result }) => {
-      if (this.isDone) return;
-      if (result !== null) {
-        const lockNode = { znode, token: result.stat.czxid, sessionId: result.stat.ownerSessionId };
-        this.deps.nodeCache.add(this.keys.prefix, lockNode);
-        this.onNodeFound(lockNode);
-      } else if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
-      else this.fail({ ok: false, code, message, retryAfterMs });
-    });
-  }
-
-  private onNodeFound(lockNode: LockNodeRef): void {
-    const { request, deps } = this;
-    if (request.token !== 0 && request.token !== lockNode.token) {
-      this.fail({
-        ok: false,
-        code: ErrorCode.BADARGUMENTS,
-        message: `the lock node for this ID has fencing token ${lockNode.token}, not ${request.token}`,
-      });
-      return;
-    }
-    if (request.session !== undefined && request.session.sessionId !== lockNode.sessionId) {
-      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message: OTHER_SESSION });
-      return;
-    }
-    this.lockNode = lockNode;
-    if (request.release) {
-      this.release(lockNode.sessionId);
-      return;
-    }
-    // Authenticate before renewing the session, because password verification can be slow and must not count against the time limit for the
-    // leader's confirmation.
-    const { caller, credentials } = this.auth;
-    deps.ports.engine.authenticate(
-      caller,
-      credentials,
-      this.onSuccess((authenticated) => this.verify(lockNode, asAuthenticated(this.auth, authenticated))),
-    );
-  }
-
-  private release(sessionId: number): void {
-    this.deps.ports.engine.closeSession({ sessionId, sessionSecret: this.keys.secret }, (result) => {
-      if (this.isDone) return;
-      if (result.ok) this.lose(RELEASED);
-      else if (result.code === ErrorCode.SESSIONEXPIRED) this.onSessionNotFound(sessionId, RELEASED);
-      else this.settle(result);
-    });
-  }
-
-  /** The session has ended, unless it is a caller's own and this call has omitted it. LOST would then hide a node that blocks the queue. */
-  private onSessionNotFound(sessionId: number, reason: string): void {
-    const { request, deps } = this;
-    const isOmitted = request.session === undefined && deps.ports.engine.ephemeralsOf(sessionId, request.path).length > 0;
-    if (isOmitted) this.settle({ ok: false, code: ErrorCode.BADARGUMENTS, message: OTHER_SESSION });
-    else this.lose(reason);
   }
 
   /**
-   * Verifies that the lock node still exists and is accessible. The first read is linearizable, so that a lagging replica does not miss a
-   * deletion or a revoked permission that was acknowledged before this call.
+   * Verifies that the lock node still exists and is accessible, and stores changed data. The first read is linearizable, so that a lagging
+   * replica does not miss a deletion or a revoked permission that was acknowledged before this call.
    */
-  private verify(lockNode: LockNodeRef, auth: CallerAuth): void {
-    const { request } = this;
+  private *verify({ znode, token }: LockNodeRef): Task<void> {
+    const { path, data } = this.request;
     const { calls, ports } = this.deps;
-    this.timer = ports.clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
-      this.fail({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' }),
+    const { caller, credentials } = this.auth;
+    // Password verification can be slow, and must not count against the time limit for reaching the leader.
+    const auth = asAuthenticated(this.auth, yield* valueOf((done) => ports.engine.authenticate(caller, credentials, done)));
+    const details = { linearizable: true, isExempt: this.isExempt };
+    const read = yield* this.within<Omit<Failure, 'ok'>>(CONFIRMATION_TIMEOUT_MS, (done) =>
+      calls.do({ type: 'exists', path, watch: false }, auth, done, details),
     );
-    const readNode = (): void => {
-      this.clearTimer();
-      this.readData(lockNode.znode, auth, (response) => {
-        if (!this.succeeded(response) || response.result === null) return;
-        // Compare the creation zxid with the caller's fencing token, because a znode that was deleted and recreated under the same name
-        // does not belong to this caller.
-        if (response.result.stat.czxid === lockNode.token) this.storeData(lockNode, response.result.data);
-        else this.lose(NODE_GONE);
-      });
-    };
-    const onPathRead = (response: CallOutcome): void => {
-      if (this.succeeded(response)) readNode();
-    };
-    calls.do({ type: 'exists', path: request.path, watch: false }, auth, onPathRead, { linearizable: true, isExempt: this.isExempt });
+    if (read?.code === ErrorCode.NONODE) throw new Lost(NODE_GONE);
+    if (read?.code !== ErrorCode.OK) fail(read ?? NO_LEADER);
+    const stored = yield* this.read(znode, auth);
+    // A znode that was deleted and recreated under the same name does not belong to this caller.
+    if (stored.stat.czxid !== token) throw new Lost(NODE_GONE);
+    if (data === null || (data.length === stored.data.length && data.every((byte, at) => byte === stored.data[at]))) return;
+    const { result } = yield* calls.run({ type: 'setData', path: znode, data, version: null }, this.auth, [ErrorCode.NONODE]);
+    if (result === null) throw new Lost(NODE_GONE);
   }
 
-  private readData(path: string, auth: CallerAuth, done: (response: UnaryAnswer<'getData'>) => void): void {
-    this.deps.calls.do({ type: 'getData', path, watch: false }, auth, done, { isExempt: this.isExempt });
-  }
-
-  private storeData(lockNode: LockNodeRef, stored: Uint8Array): void {
-    const { data } = this.request;
-    if (data === null || (data.length === stored.length && data.every((byte, at) => byte === stored[at]))) {
-      this.renew(lockNode);
-      return;
-    }
-    this.deps.calls.do({ type: 'setData', path: lockNode.znode, data, version: null }, this.auth, (response) => {
-      if (this.succeeded(response)) this.renew(lockNode);
-    });
-  }
-
-  private renew(lockNode: LockNodeRef): void {
-    this.confirm();
-    if (!this.isDone) this.waitForLock(lockNode);
-  }
-
-  /**
-   * Returns true if the operation succeeded and the call is still active. If the operation failed, this method ends the call with that
-   * error.
-   */
-  private succeeded({ code, message, retryAfterMs }: CallOutcome): boolean {
-    if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
-    else if (code !== ErrorCode.OK) this.fail({ ok: false, code, message, retryAfterMs });
-    return !this.isDone;
-  }
-
-  private confirm(): void {
-    const { lockNode } = this;
-    if (lockNode === null) return;
-    this.confirmation = null;
-    const session = this.request.session ?? { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
-    confirmSession(
-      this.deps.ports,
-      session,
-      this.auth.caller,
-      () => !this.isDone,
-      (result) => {
-        if (result.ok) {
-          this.confirmation = result.value;
-          this.respondIfReady();
-        } else if (result.code === ErrorCode.SESSIONEXPIRED) this.onSessionNotFound(lockNode.sessionId, NODE_GONE);
-        else this.fail(result);
-      },
+  private confirm({ sessionId }: LockNodeRef): Task<Confirmation> {
+    const session = this.request.session ?? { sessionId, sessionSecret: this.keys.secret };
+    return this.inSession(sessionId, NODE_GONE, (done) =>
+      confirmSession(this.deps.ports, session, this.auth.caller, () => !this.isDone, done),
     );
   }
 
-  private waitForLock(lockNode: LockNodeRef, isChecked = this.request.token !== 0): void {
-    if (this.holds || parseLockNode(lockNode.znode)?.kind === 'instance') {
-      this.holds = true;
-      this.respondIfReady();
-      return;
-    }
-    this.readQueue(lockNode.token, ({ queue, order }) => {
-      if (!isChecked && order.hasForeignPermits) {
-        // A permit may have been created between the first check and the lock node.
-        const next = this.onSuccess(() => this.waitForLock(lockNode, true));
-        checkForeignSemaphores(this.deps.calls, this.request.path, lockNode.token, this.auth, next);
-        return;
-      }
-      this.onOrder(order);
-      if (this.isDone || this.holds) return;
-      this.queue = queue;
-      queue.subscribe(this, this.auth);
-    });
-  }
-
-  onOrder(order: QueueSnapshot): void {
-    const { lockNode } = this;
-    // Ignore a snapshot of the lock queue that was read before this caller's lock node was created.
-    if (this.isDone || lockNode === null || order.zxid < lockNode.token) return;
-    const ahead = order.aheadOf(this.keys.prefix);
-    if (ahead === null) {
-      this.lose(NODE_GONE);
-      return;
+  /** Returns null once the lock is granted, and the caller's position after `waitMs`. Responding sooner would cost a response per release. */
+  private *waitForLock({ token }: LockNodeRef, waitMs: number): Task<{ readonly ahead: number; readonly holder: Uint8Array } | null> {
+    const { request, keys, auth } = this;
+    let { queue, order } = yield* this.readQueue(token);
+    if (request.token === 0 && order.hasForeignPermits) {
+      // A permit may have been created between the first check and the lock node.
+      yield* checkForeignSemaphores(this.deps.calls, request.path, token, auth);
+      ({ queue, order } = yield* this.readQueue(token));
     }
     // Only the first call is refused. A node that another library creates later must not cost the caller its lock.
-    const message = this.request.token === 0 ? order.refusalOf(this.keys.prefix) : null;
-    if (message !== null) {
-      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
-      return;
-    }
-    this.order = order;
-    this.holds = ahead === 0;
-    this.respondIfReady();
-  }
-
-  onFailure(failure: Failure): void {
-    this.queue = null;
-    this.fail(failure);
-  }
-
-  /** Responds once the leader has confirmed the session and either the lock is granted or the wait time has elapsed. */
-  private respondIfReady(): void {
-    const { confirmation, lockNode, order, request } = this;
-    if (this.isDone || confirmation === null || lockNode === null) return;
-    const { clock, engine } = this.deps.ports;
-    const node = { ...lockNode, zxid: engine.appliedZxid };
-    const nowMs = clock.nowMs();
-    const { atMs, timeoutMs } = confirmation;
-    if (this.holds) {
-      const known = this.deps.nodeCache.get(this.keys.prefix);
-      if (known !== undefined) known.holds = true;
-      // If the leader's last confirmation of the session is old, request a new confirmation, so that the lock stays valid long enough for
-      // the caller to renew it.
-      if (nowMs - atMs > timeoutMs / 3) this.confirm();
-      else this.settle({ ok: true, value: { state: 'held', ...node, ...renewalOf(confirmation, this.arrivedMs) } });
-      return;
-    }
-    if (order === null) return;
-    // Respond to a queued caller only after its wait time has elapsed. Otherwise every release would send a response to every waiter.
-    if (this.hasWaited) {
-      const ahead = order.aheadOf(this.keys.prefix) ?? 0;
-      const queue = this.queue;
-      const respondQueued = (holder: Uint8Array): void => {
-        this.settle({ ok: true, value: { state: 'queued', ...node, ahead, holder } });
+    const refusal = (): string | null => (request.token === 0 ? order.refusalOf(keys.prefix) : null);
+    const isWaiting = (): boolean => (order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null;
+    let listener: QueueListener | undefined;
+    try {
+      const remainingMs = Math.max(0, this.arrivedMs + waitMs - this.deps.ports.clock.nowMs());
+      const subscribe = (done: (failure: Failure | null) => void): void => {
+        const onOrder = (next: QueueSnapshot): void => {
+          // Ignore a snapshot that was read before this caller's lock node was created.
+          if (next.zxid >= token) order = next;
+          if (!isWaiting()) done(null);
+        };
+        queue.subscribe((listener = { onOrder, onFailure: done }), auth);
       };
-      if (queue === null) respondQueued(NO_BYTES);
-      else queue.holderData(order, respondQueued);
-      return;
+      const failure = isWaiting() ? yield* this.within(remainingMs, subscribe) : null;
+      if (failure !== null) fail(failure);
+      const ahead = order.aheadOf(keys.prefix);
+      if (ahead === null) throw new Lost(NODE_GONE);
+      refuse(refusal());
+      return ahead === 0 ? null : { ahead, holder: yield* awaiting<Uint8Array>((done) => queue.holderData(order, done)) };
+    } finally {
+      if (listener !== undefined) queue.unsubscribe(listener);
     }
-    const waitMs = waitMsOf(request.waitMs, timeoutMs);
-    this.timer ??= clock.setTimer(Math.max(0, this.arrivedMs + waitMs - nowMs), () => {
-      this.hasWaited = true;
-      this.respondIfReady();
+  }
+
+  private readQueue(zxid: number): Task<QueueView> {
+    return valueOf((done) => this.deps.queues.read(this.request.path, zxid, this.auth, done));
+  }
+
+  private *read(path: string, auth: CallerAuth): Task<ResultOf<'getData'>> {
+    const { result } = yield* this.deps.calls.run({ type: 'getData', path, watch: false }, auth, [ErrorCode.NONODE], {
+      isExempt: this.isExempt,
     });
+    if (result === null) throw new Lost(NODE_GONE);
+    return result;
   }
 
-  /**
-   * Wraps the callback of a step. If the step fails, the wrapper ends the call with that error. If the call has already ended, the callback
-   * does not run.
-   */
-  private onSuccess<T>(callback: (value: T) => void): (result: Result<T>) => void {
-    return (result) => {
-      if (this.isDone) return;
-      if (result.ok) callback(result.value);
-      else this.fail(result);
-    };
+  /** Runs an operation on the lock node's session. If that has ended, the call ends as LOST with `reason`. */
+  private *inSession<T>(sessionId: number, reason: string, start: (done: (result: Result<T>) => void) => void): Task<T> {
+    const result = yield* awaiting(start);
+    if (result.ok) return result.value;
+    if (result.code !== ErrorCode.SESSIONEXPIRED) fail(result);
+    // If the session is a caller's own and this call has omitted it, LOST would hide a node that blocks the queue.
+    const { path, session } = this.request;
+    check(session !== undefined || this.deps.ports.engine.ephemeralsOf(sessionId, path).length === 0, OTHER_SESSION);
+    throw new Lost(reason);
   }
 
-  private lose(reason: string): void {
-    this.deps.nodeCache.forget(this.keys.prefix);
-    this.settle({ ok: true, value: { state: 'lost', reason } });
-  }
-
-  private fail(failure: Failure): void {
-    const { release, token } = this.request;
-    // A caller that has lost its access cannot look up its lock node, but its ID still authorizes closing the node's session.
-    const isDenied = failure.code === ErrorCode.AUTHFAILED || failure.code === ErrorCode.NOAUTH;
-    const sessionId = release && isDenied && !this.isDone ? this.deps.ports.engine.findSession(this.keys.secret, token) : 0;
-    if (sessionId === 0) this.settle(failure);
-    else this.release(sessionId);
-  }
-
-  private settle(result: Result<HoldResponse>): void {
-    if (this.isDone) return;
-    this.end();
-    this.reply(result);
-  }
-
-  private clearTimer(): void {
-    if (this.timer !== null) this.deps.ports.clock.clearTimer(this.timer);
-    this.timer = null;
-  }
-
-  private end(): void {
-    this.isDone = true;
-    this.clearTimer();
-    this.queue?.unsubscribe(this);
-    this.queue = null;
+  /** Returns the result of an operation, or null after `limitMs`. */
+  private *within<T>(limitMs: number, start: (done: (result: T) => void) => void): Task<T | null> {
+    const { clock } = this.deps.ports;
+    let resume: (result: T | null) => void = () => undefined;
+    const timer = clock.setTimer(limitMs, () => resume(null));
+    try {
+      return yield* awaiting<T | null>((done) => start((resume = done)));
+    } finally {
+      clock.clearTimer(timer);
+    }
   }
 }
 
-function validateRequest({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): string | null {
-  if (kind === null) return 'this server does not support the requested kind of lock';
-  if (kind === 'semaphore' && permits < 1) return `permits must be at least 1 for a semaphore, not ${permits}`;
-  if (timeoutMs < 0 || waitMs < 0) return 'timeout_ms and wait_ms must not be negative';
-  return idProblem(id);
+function validate({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): void {
+  check(kind !== null, 'this server does not support the requested kind of lock');
+  check(kind !== 'semaphore' || permits >= 1, `permits must be at least 1 for a semaphore, not ${permits}`);
+  check(timeoutMs >= 0 && waitMs >= 0, 'timeout_ms and wait_ms must not be negative');
+  refuse(idProblem(id));
 }

@@ -6,7 +6,7 @@ import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
 import { createLockPath } from './lock-path';
 import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
-import { awaiting, check, fail, valueOf, type Task } from './task';
+import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 
 type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'id' | 'call'>;
@@ -46,8 +46,7 @@ export class Participant {
   *authenticate(): Task<void> {
     const { own, auth, request } = this;
     const { engine } = this.deps.ports;
-    const problem = idProblem(request.id);
-    check(problem === null, problem ?? '');
+    refuse(idProblem(request.id));
     check(/^(\/[^/]+)+$/.test(request.path), 'the path must start with / and must not end with /, for example /queues/mail');
     const identities = yield* valueOf<readonly string[]>((done) =>
       own === undefined
@@ -63,14 +62,13 @@ export class Participant {
   }
 
   /** Executes an operation with the caller's permissions. Ends the call if it fails, except with one of the `expected` codes. */
-  *call<Kind extends UnaryKind>(
+  call<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
     expected: readonly number[] | 'any' = [],
     details: CallDetails = {},
   ): Task<UnaryAnswer<Kind>> {
     const options = { ...(this.own && { session: this.own }), minZxid: this.deps.ports.engine.appliedZxid, ...details };
-    const answer = yield* awaiting<UnaryAnswer<Kind>>((resume) => this.deps.calls.do(operation, this.auth, resume, options));
-    return answer.code === ErrorCode.OK || expected === 'any' || expected.includes(answer.code) ? answer : fail(answer);
+    return this.deps.calls.run<Kind>(operation, this.auth, expected, options);
   }
 
   /** Makes a conditional write in the session that owns the caller's znode. Returns false if a condition did not hold. */

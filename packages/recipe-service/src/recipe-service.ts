@@ -53,9 +53,7 @@ export class RecipeService {
 
   /** Handles a Hold RPC, which acquires or renews a lock. Calls `reply` once, unless the call is cancelled first. */
   hold(request: HoldRequest, auth: CallerAuth, reply: (result: Result<HoldResponse>) => void): { cancel(): void } {
-    const call = new HoldCall(this.deps, request, auth, reply);
-    call.start();
-    return call;
+    return runTask(new HoldCall(this.deps, request, auth).run(), reply);
   }
 
   /** Handles a call of a queue or a barrier. Calls `reply` once, unless the call is cancelled first. */

@@ -1,13 +1,13 @@
 import { ErrorCode } from '@grove/wire';
 import type { Failure, Result } from './ports';
 
-/** Starts an operation that calls `resume` once. */
+/** Starts an operation. Only its first call of `resume` counts. */
 type Step<T> = (resume: (value: T) => void) => void;
 
 /** A call that is written as a generator. Unlike an async function, it needs no microtasks, so the simulator decides when it runs. */
 export type Task<T> = Generator<Step<unknown>, T, unknown>;
 
-class TaskFailure extends Error {
+export class TaskFailure extends Error {
   constructor(readonly failure: Failure) {
     super(failure.message);
   }
@@ -22,6 +22,11 @@ export function check(condition: boolean, message: string): void {
   if (!condition) fail({ code: ErrorCode.BADARGUMENTS, message });
 }
 
+/** Ends the call with BADARGUMENTS, unless `problem` is null. */
+export function refuse(problem: string | null): void {
+  check(problem === null, problem ?? '');
+}
+
 export function* awaiting<T>(step: Step<T>): Task<T> {
   return (yield step) as T;
 }
@@ -34,9 +39,9 @@ export function* valueOf<T>(start: (done: (result: Result<T>) => void) => void):
 
 /** Runs a task and replies with its result. Cancelling runs the task's `finally` blocks, which must not yield. */
 export function runTask<T>(task: Task<T>, reply: (result: Result<T>) => void): { cancel(): void } {
-  let isCancelled = false;
+  let steps = 0;
   const resume = (value?: unknown): void => {
-    if (isCancelled) return;
+    steps += 1;
     let next: IteratorResult<Step<unknown>, T>;
     try {
       next = task.next(value);
@@ -45,12 +50,15 @@ export function runTask<T>(task: Task<T>, reply: (result: Result<T>) => void): {
       return reply(error.failure);
     }
     if (next.done === true) reply({ ok: true, value: next.value });
-    else next.value(resume);
+    else {
+      const step = steps;
+      next.value((result) => step === steps && resume(result));
+    }
   };
   resume();
   return {
     cancel: () => {
-      isCancelled = true;
+      steps += 1;
       task.return(undefined as T);
     },
   };

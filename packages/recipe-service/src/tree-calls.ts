@@ -1,5 +1,6 @@
 import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryAnswer, type UnaryKind } from '@grove/wire';
 import type { RecipeServicePorts, Result, CallerAuth } from './ports';
+import { awaiting, fail, type Task } from './task';
 
 export interface CallDetails {
   readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
@@ -45,6 +46,17 @@ export class TreeCalls {
       if (isDeferred) clock.defer(() => done(response));
       else done(response);
     });
+  }
+
+  /** Like `do`, for a task. Ends the task if the operation fails, except with one of the `expected` codes. */
+  *run<Kind extends UnaryKind>(
+    operation: Operation & { readonly type: Kind },
+    auth: CallerAuth,
+    expected: readonly number[] | 'any',
+    details?: CallDetails,
+  ): Task<UnaryAnswer<Kind>> {
+    const answer = yield* awaiting<UnaryAnswer<Kind>>((resume) => this.do(operation, auth, resume, details));
+    return answer.code === ErrorCode.OK || expected === 'any' || expected.includes(answer.code) ? answer : fail(answer);
   }
 
   /** Charges one read to the caller's rate limit, which the reads of a queue bypass. Fails only with THROTTLEDOP. */

@@ -25,7 +25,7 @@ export * from './peer/block-body';
 export type { DigestSamples } from './peer/digest-samples';
 export type { PeerProgress } from './peer/peer-progress';
 export { EntryGroupBuilder, EntryKind, firstOperationOf, withOriginEpoch, readGroupHeader } from './peer/log-entry';
-export type { EntryFields, EntryKindNumber, EntryView, GroupHeader, Origin } from './peer/log-entry';
+export type { EntryFields, EntryView, GroupHeader, Origin } from './peer/log-entry';
 export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';
 export { encodeFeatureLevelRaised, encodeSessionAttached, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
 export { decodeSessionAuthenticated, decodeZnodesReaped, encodeSessionAuthenticated, encodeZnodesReaped } from './peer/log-payload';

@@ -40,7 +40,6 @@ export const ErrorCode = {
 } as const;
 
 export type ErrorName = keyof typeof ErrorCode;
-export type ErrorCodeNumber = (typeof ErrorCode)[ErrorName];
 
 /** The gRPC status codes that Grove uses. */
 export const GrpcStatus = {

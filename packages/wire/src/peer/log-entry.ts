@@ -17,8 +17,6 @@ export const EntryKind = {
   purge: 10,
 } as const;
 
-export type EntryKindNumber = (typeof EntryKind)[keyof typeof EntryKind];
-
 const NO_REQUEST_ID = new Uint8Array(0);
 const NO_IDENTITIES: readonly string[] = [];
 
