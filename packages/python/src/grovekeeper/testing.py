@@ -5,6 +5,8 @@ from __future__ import annotations
 import base64
 import contextlib
 import hashlib
+import http.client
+import json
 import os
 import queue
 import secrets
@@ -24,19 +26,17 @@ from . import (
     AuthFailedError,
     BadArgumentsError,
     Client,
-    GroveError,
     NoAuthError,
     NoNodeError,
     Permission,
     Quota,
     connect,
 )
-from ._core.resource import Resource
-from ._recipes.changes import Changes
 
 __all__ = ["Replica", "start_replica"]
 
 _CLIENT_PORT_OFFSET = 11
+_HTTP_PORT_OFFSET = 31
 _PORT_ATTEMPTS = 5
 _SUPERUSER = "grovekeeper-testing"
 _POLICY = "/zookeeper/access"
@@ -57,20 +57,12 @@ class _Baseline:
     """The children of /zookeeper."""
 
 
+@dataclass
 class _PolicyCopy:
-    """Only a superuser may read the policy, which takes two restarts. But every watch is notified of a change."""
+    """Only a superuser may read the policy, which takes two restarts. But `/status` shows when it last changed."""
 
-    def __init__(self, endpoints: list[str], data: bytes) -> None:
-        self.data = data
-        self.client = connect(endpoints)
-        self._watch = Changes(Resource(self.client._connection, ""), "/zookeeper/config").__enter__()
-        self.client.sync()
-
-    def is_current(self) -> bool:
-        with contextlib.suppress(GroveError):
-            self.client.sync()
-            return not (self._watch.has_fired or self._watch.is_refused)
-        return False
+    data: bytes
+    zxid: int
 
 
 class Replica:
@@ -95,6 +87,7 @@ class Replica:
             errors="replace",
             start_new_session=True,
         )
+        self._http_port = port - _CLIENT_PORT_OFFSET + _HTTP_PORT_OFFSET
         self._policy: _PolicyCopy | None = None
         self._started: queue.SimpleQueue[bool] = queue.SimpleQueue()
         threading.Thread(target=self._read_output, name="grovekeeper-replica", daemon=True).start()
@@ -102,7 +95,6 @@ class Replica:
     def stop(self) -> None:
         """Stops the replica and waits until its data is deleted."""
         assert self._process.stdin is not None
-        self._remember_policy(None)
         self._process.terminate()
         self._process.stdin.close()
         self._process.wait()
@@ -129,7 +121,7 @@ class Replica:
             self._restore(baseline)
 
     def _read_policy(self, client: Client) -> bytes | None:
-        if self._policy is None or not self._policy.is_current():
+        if self._policy is None or self._policy.zxid != self._policy_zxid():
             data = None
             try:
                 client.exists(_POLICY, linearizable=True)
@@ -140,14 +132,17 @@ class Replica:
         return None if self._policy is None else self._policy.data
 
     def _remember_policy(self, data: bytes | None) -> None:
-        if self._policy is not None:
-            self._policy.client.close()
-        self._policy = None if data is None else _PolicyCopy(self.endpoints, data)
+        self._policy = None if data is None else _PolicyCopy(data, self._policy_zxid())
+
+    def _policy_zxid(self) -> int:
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self._http_port, timeout=30)) as connection:
+            connection.request("GET", "/status")
+            return int(json.load(connection.getresponse())["policyZxid"])
 
     def _restore(self, baseline: _Baseline) -> None:
         copy = self._policy
         with contextlib.suppress(NoAuthError, AuthFailedError), connect(self.endpoints) as client:
-            if copy is None or copy.data != baseline.policy or not copy.is_current():
+            if copy is None or copy.data != baseline.policy or copy.zxid != self._policy_zxid():
                 _restore_policy(client, baseline.policy)
             return _empty_tree(client, baseline)
         with self._superuser() as client:

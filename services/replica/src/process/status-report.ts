@@ -7,6 +7,8 @@ import { version } from '../version';
 export interface StatusReport extends Omit<EngineStatus, 'config'> {
   readonly version: string;
   readonly pid: number;
+  /** The zxid of the last change of the access policy, or 0 if there is none. */
+  readonly policyZxid: number;
   /** True for a learner that is never promoted to voter. */
   readonly observer: boolean;
   readonly members: readonly {
@@ -25,6 +27,7 @@ export function statusReport(engine: EngineApi): StatusReport {
     ...status,
     version,
     pid: process.pid,
+    policyZxid: engine.policyZxid,
     observer: config.members.some(({ id, observer }) => id === status.replica && observer === true),
     members: config.members.map(({ id, observer, peerAddress, clientAddress }) => ({
       id,
