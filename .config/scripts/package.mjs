@@ -112,7 +112,7 @@ function copyTypes(targetDir, packages, ...statements) {
       if (!file.endsWith('.d.ts') || file.startsWith('testing')) continue;
       const to = join(targetDir, 'types', name, file);
       const text = readFileSync(join(source, file), 'utf8')
-        .replace(/'@grove\/([\w-]+)'/g, (_, other) => `'${importPath(dirname(to), join(targetDir, 'types', other, 'index'))}'`)
+        .replace(/['"]@grove\/([\w-]+)['"]/g, (_, other) => `'${importPath(dirname(to), join(targetDir, 'types', other, 'index'))}'`)
         .replace(/\n\/\/# sourceMappingURL=.*/, '');
       mkdirSync(dirname(to), { recursive: true });
       writeFileSync(to, text);
