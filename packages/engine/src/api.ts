@@ -147,6 +147,8 @@ export interface UnaryCall {
   readonly isExempt?: boolean;
   /** True if the call is accepted even from an anonymous caller. Permissions still apply. It must never be set from a request. */
   readonly isOwn?: boolean;
+  /** As in `StreamOptions`. It must never be set from a request. */
+  readonly quotaWarnsOnly?: boolean;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];

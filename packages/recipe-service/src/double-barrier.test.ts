@@ -39,6 +39,15 @@ test('600 callers on three replicas form two groups of 300', () => {
   expect([...new Set(groups)].map((group) => groups.filter((each) => each === group).length)).toEqual([300, 300]);
 });
 
+test('refuses a caller with another size than those who wait, and a wrong group', () => {
+  const world = new RecipeTestCluster();
+  world.call(1, 'EnterBarrier', { ...member('a'), waitMs: 1 });
+  expect(() => world.call(2, 'EnterBarrier', member('b', 1))).toThrow('waiting for 2 members');
+  expect(world.children('/rounds/one')).toHaveLength(1);
+  expect(world.call(3, 'EnterBarrier', member('c')).state).toBe('held');
+  expect(() => world.call(3, 'LeaveBarrier', { ...member('c'), group: 1 })).toThrow('group must be');
+});
+
 test.each([0, 5_001])('refuses a group of %i', (members) => {
   const world = new RecipeTestCluster();
   expect(world.answerOf(world.start(1, 'EnterBarrier', member('a', members)))).toMatchObject({ code: ErrorCode.BADARGUMENTS });

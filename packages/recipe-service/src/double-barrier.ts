@@ -1,9 +1,9 @@
-import { ErrorCode, type Encodable, type RecipeRequest, type RecipeResponse, type Stat } from '@grove/wire';
+import { ErrorCode, encodeUtf8, type Encodable, type RecipeRequest, type RecipeResponse, type Stat } from '@grove/wire';
 import { waitMsOf } from './confirmation';
 import type { LiveIndex } from './live-index';
 import type { MemberIndex } from './member-index';
 import { LOST, type Participant } from './participant';
-import { check, type Task } from './task';
+import { check, refuse, type Task } from './task';
 
 const NO_BYTES = new Uint8Array(0);
 /** The multi that forms a group must fit in one request. */
@@ -18,7 +18,7 @@ export function* enterBarrier(
   const { barriers } = member.deps;
   check(members >= 1 && members <= MEMBERS_MAX, `members must be from 1 to ${MEMBERS_MAX}, not ${members}`);
   if (token === 0 && member.peek(path) === null) yield* member.createPath(acl);
-  const deadlineMs = yield* member.enter(request, false);
+  const deadlineMs = yield* member.enter(request, { data: encodeUtf8(`${members}`), acl: member.aclOr(acl, path) });
   const before = member.peek();
   if (deadlineMs === null || before === null) return LOST;
   if (before.version === 0) yield* barriers.use(path, before.czxid, (live) => joinGroup(member, members, before, live, deadlineMs));
@@ -31,12 +31,18 @@ export function* enterBarrier(
 
 function* joinGroup(member: Participant, members: number, node: Stat, live: LiveIndex<MemberIndex>, deadlineMs: number): Task<void> {
   const { index } = live;
-  const isWaiting = (): boolean => index.waiting.has(member.znode);
-  const canForm = (): boolean => index.waiting.size >= members && !index.isForming;
+  const waiting = (): ReadonlyMap<string, number> => index.waiting.get(members) ?? new Map();
+  const isWaiting = (): boolean => waiting().has(member.znode);
+  const canForm = (): boolean => waiting().size >= members && !index.isForming;
+  for (const [size, others] of index.waiting) {
+    if (size === members || ![...others.values()].some((czxid) => czxid <= node.czxid)) continue;
+    yield* member.leave(node);
+    refuse(`the barrier is waiting for ${size} members, not ${members}; every caller must pass the same number`);
+  }
   for (;;) {
     yield* live.until(member.znode, deadlineMs, () => !isWaiting() || canForm());
     if (!isWaiting() || !canForm()) return;
-    const paths = [...index.waiting].sort(([, one], [, other]) => one - other).map(([path]) => path);
+    const paths = [...waiting()].sort(([, one], [, other]) => one - other).map(([path]) => path);
     const group = paths.slice(0, members);
     index.isForming = true;
     try {
@@ -56,6 +62,7 @@ export function* leaveBarrier(member: Participant, { path, group, waitMs }: Reci
   const deadlineMs = ports.clock.nowMs() + waitMsOf(waitMs, LEAVE_TIMEOUT_MS);
   if (group === 0) yield* member.consumeId();
   else yield* member.call({ type: 'exists', path, watch: false }, [ErrorCode.NONODE], { minZxid: group });
+  check(group === 0 || (member.peek()?.mzxid ?? group) === group, 'group must be that of the last EnterBarrier response for this ID');
   for (let node = member.peek(); node !== null; node = member.peek()) yield* member.leave(node);
   if (group === 0) return {};
   return yield* barriers.use(path, group, function* (live) {

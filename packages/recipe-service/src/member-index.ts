@@ -1,4 +1,5 @@
-import type { Stat } from '@grove/wire';
+import type { DiagnosisApi } from '@grove/engine';
+import { decodeUtf8, type Stat } from '@grove/wire';
 import type { Index } from './live-index';
 
 /** The end of a member's name. */
@@ -10,14 +11,17 @@ export const MEMBER_TAG = 'member';
  */
 export class MemberIndex implements Index {
   readonly directories: readonly string[];
-  /** The creation zxids of the members that are in no group, by path. */
-  readonly waiting = new Map<string, number>();
+  /** The creation zxids of the members that are in no group, by the size that they wait for and by path. */
+  readonly waiting = new Map<number, Map<string, number>>();
   readonly groupSizes = new Map<number, number>();
   /** True while a call on this replica tries to form a group. */
   isForming = false;
   private readonly groups = new Map<string, number>();
 
-  constructor(path: string) {
+  constructor(
+    private readonly tree: DiagnosisApi,
+    path: string,
+  ) {
     this.directories = [path];
   }
 
@@ -26,10 +30,11 @@ export class MemberIndex implements Index {
     const path = `${directory}/${name}`;
     this.resize(this.groups.get(path), -1);
     this.groups.delete(path);
-    this.waiting.delete(path);
+    for (const [size, members] of this.waiting) if (members.delete(path) && members.size === 0) this.waiting.delete(size);
     if (stat === null) return;
-    if (stat.version === 0) this.waiting.set(path, stat.czxid);
-    else this.resize(this.groups.set(path, stat.mzxid).get(path), 1);
+    if (stat.version !== 0) return this.resize(this.groups.set(path, stat.mzxid).get(path), 1);
+    const size = Number(decodeUtf8(this.tree.read({ type: 'getData', path, watch: false })?.data ?? new Uint8Array(0)));
+    this.waiting.set(size, (this.waiting.get(size) ?? new Map<string, number>()).set(path, stat.czxid));
   }
 
   private resize(group: number | undefined, change: number): void {

@@ -1,5 +1,5 @@
 import { ErrorCode, causeOf } from '@grove/wire';
-import type { MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
+import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
 import { RECENT_FRACTION, confirmSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
@@ -10,7 +10,9 @@ import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 
 type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'id' | 'call'>;
-type WaitRequest = Pick<RecipeRequest<'TakeItem'>, 'timeoutMs' | 'token' | 'waitMs' | 'acl'>;
+/** The options of the create of the caller's znode. */
+type NodeOptions = Pick<CreateOperation, 'acl' | 'parents' | 'data'> & Pick<CallDetails, 'quotaWarnsOnly'>;
+type WaitRequest = Pick<RecipeRequest<'TakeItem'>, 'timeoutMs' | 'token' | 'waitMs'>;
 
 /** The errors of a conditional write whose condition no longer holds. */
 export const CONFLICT_CODES: readonly number[] = [ErrorCode.NONODE, ErrorCode.NODEEXISTS, ErrorCode.BADVERSION];
@@ -61,6 +63,12 @@ export class Participant {
     return this.deps.ports.engine.diagnosis.stat(path);
   }
 
+  /** Returns the `requested` ACL or, if that is empty, the ACL of the first of the `paths` that exists. */
+  aclOr(requested: readonly Acl[], ...paths: string[]): readonly Acl[] {
+    const { diagnosis } = this.deps.ports.engine;
+    return paths.reduce((acl, path) => (acl.length > 0 ? acl : (diagnosis.read({ type: 'getAcl', path })?.acl ?? [])), requested);
+  }
+
   /** Executes an operation with the caller's permissions. Ends the call if it fails, except with one of the `expected` codes. */
   call<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
@@ -72,9 +80,9 @@ export class Participant {
   }
 
   /** Makes a conditional write in the session that owns the caller's znode. Returns false if a condition did not hold. */
-  *tryWrite(parts: readonly MultiPart[], node: Stat): Task<boolean> {
+  *tryWrite(parts: readonly MultiPart[], node: Stat, details: CallDetails = {}): Task<boolean> {
     const expected = this.own === undefined ? [...CONFLICT_CODES, ErrorCode.SESSIONEXPIRED] : CONFLICT_CODES;
-    return (yield* this.call({ type: 'multi', parts }, expected, { session: this.sessionOf(node) })).code === ErrorCode.OK;
+    return (yield* this.call({ type: 'multi', parts }, expected, { ...details, session: this.sessionOf(node) })).code === ErrorCode.OK;
   }
 
   /** The options that make a write of the caller take effect at most once, and only under its locks. */
@@ -84,7 +92,7 @@ export class Participant {
   }
 
   /** Creates the request's path and its missing parents as containers. */
-  *createPath(acl: WaitRequest['acl']): Task<void> {
+  *createPath(acl: readonly Acl[]): Task<void> {
     const { deps, request, auth, own } = this;
     const options = { acl, ...(own && { session: own }) };
     const failure = yield* awaiting<Failure | null>((resume) =>
@@ -94,10 +102,10 @@ export class Participant {
   }
 
   /** Finds or creates the caller's znode, and renews its session. Returns when a wait must end, or null if the znode is gone. */
-  *enter({ timeoutMs, token, waitMs, acl }: WaitRequest, parents: boolean): Task<number | null> {
+  *enter({ timeoutMs, token, waitMs }: WaitRequest, options: NodeOptions): Task<number | null> {
     check(timeoutMs >= 0 && waitMs >= 0, 'timeout_ms and wait_ms must not be negative');
     const isKnown = this.peek() !== null;
-    if (token === 0 && !isKnown) yield* this.create(timeoutMs, { acl, parents });
+    if (token === 0 && !isKnown) yield* this.create(timeoutMs, options);
     else {
       // The rate limit must not cost the caller what it holds.
       const details = { linearizable: true, isExempt: isKnown && token !== 0 };
@@ -177,7 +185,7 @@ export class Participant {
     return this.own ?? { sessionId, sessionSecret: this.keys.secret };
   }
 
-  private *create(timeoutMs: number, options: Pick<WaitRequest, 'acl'> & { readonly parents: boolean }): Task<void> {
+  private *create(timeoutMs: number, { quotaWarnsOnly = false, ...options }: NodeOptions): Task<void> {
     const { engine, clock } = this.deps.ports;
     const atMs = clock.nowMs();
     const opened: SessionKey & { readonly timeoutMs?: number } =
@@ -186,8 +194,8 @@ export class Participant {
         engine.openSession(timeoutMs, (result) => clock.defer(() => done(result)), this.auth.caller, this.keys.secret),
       ));
     const session = { sessionId: opened.sessionId, sessionSecret: opened.sessionSecret };
-    const create = { type: 'create', path: this.znode, data: new Uint8Array(0), kind: 'ephemeral', sequential: false, ...options } as const;
-    const answer = yield* this.call(create, 'any', { ...this.once(), session });
+    const create = { type: 'create', path: this.znode, kind: 'ephemeral', sequential: false, ...options } as const;
+    const answer = yield* this.call(create, 'any', { ...this.once(), session, quotaWarnsOnly });
     if (answer.code === ErrorCode.OK) {
       if (opened.timeoutMs !== undefined) this.confirmation = { atMs, timeoutMs: opened.timeoutMs };
       return;

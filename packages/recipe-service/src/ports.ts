@@ -30,6 +30,8 @@ export interface Failure {
   readonly code: number;
   readonly message: string;
   readonly retryAfterMs?: number | undefined;
+  /** For an operation of the caller's own that has failed: its path, its index, and the encoded MultiResponse. */
+  readonly operation?: { readonly path: string; readonly multi: { readonly part: number; readonly response: Uint8Array } } | undefined;
 }
 
 export type Result<T> = { readonly ok: true; readonly value: T } | Failure;

@@ -42,7 +42,7 @@ export class RecipeService {
     const calls = new TreeCalls(ports);
     const queues = new PathQueues(ports, calls);
     const items = new LiveIndexes(ports, (path) => new ItemIndex(ports.engine.diagnosis, layoutOf(path)));
-    const barriers = new LiveIndexes(ports, (path) => new MemberIndex(path));
+    const barriers = new LiveIndexes(ports, (path) => new MemberIndex(ports.engine.diagnosis, path));
     this.deps = { ports, calls, queues, items, barriers, nodeCreator: new LockNodeCreator(ports, calls), nodeCache: new LockNodeCache() };
   }
 
@@ -70,7 +70,7 @@ export class RecipeService {
     function* serve(caller: Participant): Task<Encodable<RecipeResponse<Method>>> {
       yield* caller.authenticate();
       const response = yield* handlers[method](caller, request);
-      return { ...response, zxid: deps.ports.engine.appliedZxid } as Encodable<RecipeResponse<Method>>;
+      return { zxid: deps.ports.engine.appliedZxid, ...response } as Encodable<RecipeResponse<Method>>;
     }
     return runTask(serve(new Participant(deps, request, auth, znodeOf)), reply);
   }

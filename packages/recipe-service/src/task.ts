@@ -14,8 +14,8 @@ export class TaskFailure extends Error {
 }
 
 /** Ends the call with an error. */
-export function fail({ code, message, retryAfterMs }: Omit<Failure, 'ok'>): never {
-  throw new TaskFailure({ ok: false, code, message, retryAfterMs });
+export function fail({ code, message, retryAfterMs, operation }: Omit<Failure, 'ok'>): never {
+  throw new TaskFailure({ ok: false, code, message, retryAfterMs, operation });
 }
 
 export function check(condition: boolean, message: string): void {

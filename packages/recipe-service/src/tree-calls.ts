@@ -12,8 +12,11 @@ export interface CallDetails {
   readonly isExempt?: boolean;
   readonly isOwn?: boolean;
   readonly lockSessionId?: number;
+  readonly quotaWarnsOnly?: boolean;
   /** Sent in place of the operation's own encoding. */
   readonly operation?: Uint8Array;
+  /** Receives the encoded answer, which has the results of a failed multi. */
+  readonly onAnswer?: (bytes: Uint8Array) => void;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -26,7 +29,7 @@ export class TreeCalls {
     operation: Operation & { readonly type: Kind },
     auth: CallerAuth,
     done: (response: UnaryAnswer<Kind>) => void,
-    { session, ...details }: CallDetails = {},
+    { session, onAnswer, ...details }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
     const call = {
@@ -40,6 +43,7 @@ export class TreeCalls {
     };
     const isDeferred = isWrite(operation.type);
     engine.call(call, (bytes) => {
+      onAnswer?.(bytes);
       const response = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
       // A write completes while the rest of its batch of log entries is still being applied. Defer the callback, so that it cannot observe
       // a partly applied batch.

@@ -13,7 +13,7 @@ import { waitForZxid } from './sessions';
 import type { Sessions } from './sessions';
 import { waitOptionsOf } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createWithParents } from './znodes';
+import { checkedPath, createWithParents, nameOf } from './znodes';
 
 export type { PutOptions, TakeOptions };
 
@@ -163,7 +163,7 @@ export class Queue {
       );
       if (response === null) return null;
       const { item, znode, token, data, attempt } = response;
-      const hold = new Hold(sessions, client, `${this.entries}/${item}`, znode, token);
+      const hold = new Hold(sessions, client, `${this.entries}/${nameOf(znode)}`, znode, token);
       return { client, hold, taken: new TakenItem(data, hold, attempt), key: { path, id, token, item } };
     });
   }

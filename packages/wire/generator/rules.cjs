@@ -89,7 +89,7 @@ exports.signed = [
   ...['GetServerInfoResponse.*', 'StatusResponse.*', 'SnapshotHeader.*', 'SessionDetails.*', 'ExamineResponse.figures'],
   ...['ChangeMembersRequest.version', 'Moment.*', 'HistoryPoint.*', 'Change.timeMs', 'CallOptions.*'],
   ...['CreateRequest.*', 'DeleteRequest.*', 'PutRequest.*', 'SetAclRequest.*', 'GetAllChildrenNumberResponse.*', 'Quota.*', 'QuotaUse.*'],
-  ...['peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs'],
+  ...['peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'PutItemRequest.delayMs', 'ReleaseItemRequest.*'],
 ];
 
 /** Fields that are omitted from the decoded object if they are zero, false or empty. An `optional` field is omitted if absent. */

@@ -24,6 +24,7 @@ export interface Submission {
   readonly requestId?: Uint8Array;
   readonly firstUncheckedZxid?: number;
   readonly lockSessionId?: number;
+  readonly quotaWarnsOnly?: boolean;
   readonly responseBytesMax?: number;
   readonly chargeBytes?: number;
   readonly caller?: readonly string[];
@@ -71,6 +72,7 @@ export class PendingCalls implements EntryOwner {
       requestId,
       firstUncheckedZxid,
       lockSessionId: submission.lockSessionId ?? 0,
+      quotaWarnsOnly: submission.quotaWarnsOnly === true,
       responseBytesMax: submission.responseBytesMax ?? 0,
       caller,
     };

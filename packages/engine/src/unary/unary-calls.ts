@@ -250,6 +250,7 @@ export class UnaryCalls {
       operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
       requestId: call.requestId ?? NO_BYTES,
       lockSessionId,
+      quotaWarnsOnly: call.quotaWarnsOnly === true,
       responseBytesMax: context.budget.responseBytesMaxOf(field),
       chargeBytes: context.budget.lastChargeBytes,
       caller: identities,

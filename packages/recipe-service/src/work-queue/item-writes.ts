@@ -1,7 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2';
-import { ErrorCode, encodeMultiAfter } from '@grove/wire';
-import type { MultiPart, RecipeRequest } from '@grove/wire';
+import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
+import type { MultiPart, RecipeRequest, UnaryAnswer } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
+import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';
 import { ITEM_NAME, decodeAttempts, encodeAttempts, itemPrefix, layoutOf } from './layout';
 import { heldItem } from './take-item';
@@ -9,47 +10,76 @@ import { heldItem } from './take-item';
 const DELAY_MS_MAX = 1e13;
 
 export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>): Task<object> {
-  const { path, data, delayMs, acl } = request;
+  const { path, data, delayMs } = request;
   const priority = request.priority ?? 100;
   check(priority >= 0 && priority <= 999, `priority must be from 0 to 999, not ${priority}`);
-  check(delayMs <= DELAY_MS_MAX, `delay_ms must be at most ${DELAY_MS_MAX}, not ${delayMs}`);
-  const prefix = itemPrefix(layoutOf(path), priority, delayMs);
-  yield* caller.call({ type: 'create', path: prefix, data, kind: 'persistent', sequential: true, parents: true, acl }, [], caller.once());
-  return {};
+  check(delayMs >= 0 && delayMs <= DELAY_MS_MAX, `delay_ms must be from 0 to ${DELAY_MS_MAX}, not ${delayMs}`);
+  const layout = layoutOf(path);
+  const acl = caller.aclOr(request.acl, delayMs === 0 ? layout.entries : layout.delayed, layout.entries, path);
+  const create = {
+    type: 'create',
+    path: itemPrefix(layout, priority, delayMs),
+    data,
+    kind: 'persistent',
+    sequential: true,
+    parents: true,
+  } as const;
+  // A take with the same ID must not conflict with the put.
+  const { zxid } = yield* caller.call({ ...create, acl }, [], caller.once(requestIdOf(caller, encodeUtf8('put'))));
+  return { zxid };
+}
+
+function requestIdOf({ keys }: Participant, ...content: Uint8Array[]): Uint8Array {
+  return content
+    .reduce((hash, each) => hash.update(each), sha256.create().update(keys.requestId))
+    .digest()
+    .subarray(0, 16);
 }
 
 /**
  * The write depends only on the request, and its request ID on the write. A retry therefore finds the stored result after the znodes are
  * gone, and a caller whose own part has failed can try again with other parts.
  */
-export function* completeItem(worker: Participant, { path, token, item, parts }: RecipeRequest<'CompleteItem'>): Task<object> {
-  check(token !== 0 && ITEM_NAME.test(item), 'token and item must be those of a TakeItem response whose state is HELD');
+export function* completeItem(worker: Participant, request: RecipeRequest<'CompleteItem'>): Task<object> {
+  const { path, token, parts, call } = request;
+  const [, name = '', czxid] = /^(.*)@(\d{1,15})$/.exec(request.item) ?? [];
+  check(token !== 0 && ITEM_NAME.test(name), 'token and item must be those of a TakeItem response whose state is HELD');
   const { entries, taken, attempts } = layoutOf(path);
-  const [claim, record] = [`${taken}/${item}`, `${attempts}/${item}`];
+  const [entry, record] = [`${entries}/${name}`, `${attempts}/${name}`];
   const deletion = (each: string): MultiPart & { type: 'delete' } => ({ type: 'delete', path: each, version: null });
-  const claimed = [claim, worker.znode].map((each) => ({ ...deletion(each), expectedMzxid: token }));
+  const claimed = [`${taken}/${name}`, worker.znode].map((each) => ({ ...deletion(each), expectedMzxid: token }));
+  const isSameEntry = { type: 'check', path: entry, version: null, expectedCzxid: Number(czxid) } as const;
   const sessionId = worker.peek()?.ownerSessionId;
-  function* write(...paths: string[]): ReturnType<typeof worker.call<'multi'>> {
-    const operation = encodeMultiAfter(parts, [...claimed, ...paths.map(deletion)]);
-    const requestId = sha256.create().update(worker.keys.requestId).update(operation).digest().subarray(0, 16);
-    return yield* worker.call({ type: 'multi', parts: [] }, CONFLICT_CODES, { ...worker.once(requestId), operation });
+  let failed: Failure['operation'];
+  function write(...paths: string[]): Task<UnaryAnswer<'multi'>> {
+    const operation = encodeMultiAfter(parts, [...claimed, isSameEntry, ...paths.map(deletion)]);
+    const onAnswer = (bytes: Uint8Array): void => void (failed = failedPart(parts, bytes));
+    return worker.call({ type: 'multi', parts: [] }, 'any', {
+      ...worker.once(requestIdOf(worker, operation, call.requestId)),
+      operation,
+      onAnswer,
+    });
   }
-  let answer = yield* write(`${entries}/${item}`, record);
-  if (answer.code === ErrorCode.NONODE && worker.peek(record) === null) answer = yield* write(`${entries}/${item}`);
+  let answer = yield* write(entry, record);
+  if (answer.code === ErrorCode.NONODE && worker.peek(record) === null) answer = yield* write(entry);
   if (answer.code === ErrorCode.OK) {
     if (sessionId !== undefined) worker.closeSession(sessionId);
-    return {};
+    return { zxid: answer.zxid };
   }
-  const isHeld = claimed.every((each) => worker.peek(each.path)?.mzxid === token) && worker.peek(`${entries}/${item}`) !== null;
-  return fail(isHeld ? answer : { code: ErrorCode.LOCKEXPIRED, message: `the item ${item} is no longer held with this ID and token` });
+  const isHeld = claimed.every((each) => worker.peek(each.path)?.mzxid === token) && worker.peek(entry)?.czxid === Number(czxid);
+  if (isHeld || !CONFLICT_CODES.includes(answer.code)) fail({ ...answer, operation: failed });
+  return fail({ code: ErrorCode.LOCKEXPIRED, message: `the item ${name} is no longer held with this ID and token` });
 }
 
 export function* releaseItem(worker: Participant, request: RecipeRequest<'ReleaseItem'>): Task<object> {
   const { path, token } = request;
   const [retryDelayMs, maxRetryDelayMs] = [request.retryDelayMs ?? 100, request.maxRetryDelayMs ?? 60_000];
+  check(retryDelayMs >= 0 && maxRetryDelayMs >= 0, 'retry_delay_ms and max_retry_delay_ms must not be negative');
   const { engine } = worker.deps.ports;
   const { taken, attempts } = layoutOf(path);
   yield* worker.consumeId();
+  if (token !== 0) yield* worker.call({ type: 'exists', path, watch: false }, 'any', { minZxid: token, isExempt: true });
+  check(token === 0 || (worker.peek()?.mzxid ?? token) === token, 'token must be that of the last TakeItem response for this ID');
   for (let node = worker.peek(); node !== null; node = worker.peek()) {
     const item = heldItem(worker, path, node);
     const recordPath = `${attempts}/${item}`;
@@ -61,7 +91,7 @@ export function* releaseItem(worker: Participant, request: RecipeRequest<'Releas
       const data = encodeAttempts(token === 0 ? { count: count - 1, delayMs: 0 } : { count, delayMs });
       // A refusal must not keep the item from other workers.
       if (token === 0 && count === 1) yield* worker.call({ type: 'delete', ...target }, 'any');
-      else if (token === 0 || delayMs > 0) yield* worker.call({ type: 'setData', ...target, data }, 'any');
+      else if (token === 0 || delayMs > 0) yield* worker.call({ type: 'setData', ...target, data }, 'any', { quotaWarnsOnly: true });
     }
     yield* worker.leave(node, item === null ? [] : [`${taken}/${item}`]);
   }

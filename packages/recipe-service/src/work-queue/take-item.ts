@@ -20,12 +20,17 @@ const NO_BYTES = new Uint8Array(0);
  * `taken/NAME`. An ID therefore claims at most one item, and the claim's zxid is the `mzxid` of both znodes.
  */
 export function* takeItem(worker: Participant, request: Request): Task<Response> {
-  const deadlineMs = yield* worker.enter(request, true);
+  const { path, acl } = request;
+  const { entries, delayed, line } = layoutOf(path);
+  const sizeOf = (directory: string): number => worker.peek(directory)?.numChildren ?? 0;
+  // Workers may exceed a quota while there are items for them, because a full queue could otherwise never be emptied.
+  const quotaWarnsOnly = sizeOf(line) < sizeOf(entries) + sizeOf(delayed);
+  const deadlineMs = yield* worker.enter(request, { data: NO_BYTES, acl: worker.aclOr(acl, line, path), parents: true, quotaWarnsOnly });
   const node = worker.peek();
   if (deadlineMs === null || node === null) return LOST;
   if (node.version === 0 && request.token === 0) {
-    yield* worker.call({ type: 'exists', path: layoutOf(request.path).entries, watch: false }, [ErrorCode.NONODE]);
-    yield* worker.deps.items.use(request.path, node.czxid, (live) => claimNext(worker, request, node, live, deadlineMs));
+    yield* worker.call({ type: 'exists', path: entries, watch: false }, [ErrorCode.NONODE]);
+    yield* worker.deps.items.use(path, node.czxid, (live) => claimNext(worker, request, node, live, deadlineMs));
   }
   return yield* respond(worker, request);
 }
@@ -59,22 +64,29 @@ function* claimNext(worker: Participant, request: Request, node: Stat, live: Liv
 function* claim(worker: Participant, { path, acl }: Request, node: Stat, item: Item): Task<void> {
   const { entries, taken, attempts } = layoutOf(path);
   const [entry, recordPath] = [`${entries}/${item.name}`, `${attempts}/${item.name}`];
-  const create = { type: 'create', sequential: false, parents: true, acl } as const;
+  const createIn = (directory: string) =>
+    ({
+      type: 'create',
+      path: `${directory}/${item.name}`,
+      sequential: false,
+      parents: true,
+      acl: worker.aclOr(acl, directory, path),
+    }) as const;
   const record = recordOf(item);
   const data = encodeAttempts({ count: (record?.count ?? 0) + 1, delayMs: 0 });
   checkReadable(worker, item, yield* worker.call({ type: 'exists', path: entry, watch: false }, READ_CODES));
   const parts: MultiPart[] = [
     { type: 'setData', path: worker.znode, data: encodeUtf8(item.name), version: 0 },
     { type: 'check', path: entry, version: null },
-    { ...create, path: `${taken}/${item.name}`, data: NO_BYTES, kind: 'ephemeral' },
+    { ...createIn(taken), data: NO_BYTES, kind: 'ephemeral' },
   ];
   if (record === null && item.record !== null) parts.push({ type: 'delete', path: recordPath, version: item.record.version });
   parts.push(
     record === null
-      ? { ...create, path: recordPath, data, kind: 'persistent' }
+      ? { ...createIn(attempts), data, kind: 'persistent' }
       : { type: 'setData', path: recordPath, data, version: record.version },
   );
-  yield* worker.tryWrite(parts, node);
+  yield* worker.tryWrite(parts, node, { quotaWarnsOnly: true });
 }
 
 function checkReadable(worker: Participant, item: Item, { code }: { readonly code: number }): void {
@@ -84,12 +96,13 @@ function checkReadable(worker: Participant, item: Item, { code }: { readonly cod
 }
 
 /** Moves a delayed item to `entries`, where kazoo's claims apply to it too. Returns its new name, or '' if another worker was faster. */
-function* move(worker: Participant, { path, acl }: Request, item: Item): Task<string> {
+function* move(worker: Participant, { path }: Request, item: Item): Task<string> {
   const layout = layoutOf(path);
   const source = `${layout.delayed}/${item.name}`;
   const { code, result } = yield* worker.call({ type: 'getData', path: source, watch: false }, READ_CODES);
   checkReadable(worker, item, { code });
   if (result?.stat.czxid !== item.czxid) return '';
+  const acl = worker.aclOr([], source);
   const parts: MultiPart[] = [
     {
       type: 'create',
@@ -102,7 +115,7 @@ function* move(worker: Participant, { path, acl }: Request, item: Item): Task<st
     },
     { type: 'delete', path: source, version: null, expectedMzxid: result.stat.mzxid },
   ];
-  const created = (yield* worker.call({ type: 'multi', parts }, CONFLICT_CODES)).result?.results[0];
+  const created = (yield* worker.call({ type: 'multi', parts }, CONFLICT_CODES, { quotaWarnsOnly: true })).result?.results[0];
   return created?.result?.type === 'create' ? created.result.path.slice(layout.entries.length + 1) : '';
 }
 
@@ -123,13 +136,16 @@ function* respond(worker: Participant, { path, token }: Request): Task<Response>
   const node = worker.peek();
   if (node === null || (token !== 0 && token !== node.mzxid)) return LOST;
   if (node.version === 0) return { state: 'queued' };
-  const item = heldItem(worker, path, node);
-  const held = item === null ? null : yield* worker.held(node, token !== 0);
-  if (item === null || held === null) return LOST;
   const { entries, taken, attempts } = layoutOf(path);
+  const item = heldItem(worker, path, node);
+  const czxid = worker.peek(`${entries}/${item}`)?.czxid ?? Infinity;
+  // Names are reused after `entries` was deleted.
+  const held = item === null || czxid > node.mzxid ? null : yield* worker.held(node, token !== 0);
+  if (held === null) return LOST;
   const record = worker.deps.ports.engine.diagnosis.read({ type: 'getData', path: `${attempts}/${item}`, watch: false });
-  const response = { ...held, item, token: node.mzxid, znode: `${taken}/${item}`, attempt: decodeAttempts(record?.data).count || 1 };
+  const attempt = decodeAttempts(record?.data).count || 1;
+  const response = { ...held, item: `${item}@${czxid}`, token: node.mzxid, znode: `${taken}/${item}`, attempt };
   if (token !== 0) return response;
   const { result } = yield* worker.call({ type: 'getData', path: `${entries}/${item}`, watch: false }, [ErrorCode.NONODE]);
-  return result === null ? LOST : { ...response, data: result.data };
+  return result?.stat.czxid !== czxid ? LOST : { ...response, data: result.data };
 }

@@ -48,7 +48,8 @@ test('a take that is repeated on every replica claims one item', () => {
   for (const text of ['a', 'b', 'c']) world.put(text);
   const request = { path, id: world.newId() };
   const answers = [1, 2, 3].map((id) => world.start(id, 'TakeItem', request)).map((call) => world.answerOf(call));
-  for (const answer of answers) expect(answer).toMatchObject({ value: { state: 'held', item: 'entry-100-0000000000', attempt: 1 } });
+  for (const answer of answers)
+    expect(answer).toMatchObject({ value: { state: 'held', znode: `${path}/taken/entry-100-0000000000`, attempt: 1 } });
   expect(world.children(`${path}/taken`)).toHaveLength(1);
 });
 
@@ -118,11 +119,63 @@ test('renewals keep an item beyond the timeout, until its claim is deleted', () 
 test("a completion applies the caller's parts once, and can be tried again after a part has failed", () => {
   world.put('a');
   const item = world.take();
-  const failing = [encodePart({ type: 'check', path: '/missing', version: null })];
-  expect(() => world.call(1, 'CompleteItem', { ...item, parts: failing })).toThrow(withCode(ErrorCode.NONODE));
+  const failing = [encodePart(creation('/results/', true)), encodePart({ type: 'check', path: '/missing', version: null })];
+  const answer = world.answerOf(world.start(1, 'CompleteItem', { ...item, parts: failing }));
+  expect(answer).toMatchObject({ code: ErrorCode.NONODE, operation: { path: '/missing', multi: { part: 1 } } });
   for (const replica of [1, 2, 3]) world.call(replica, 'CompleteItem', { ...item, parts: [encodePart(creation('/results/', true))] });
   expect(world.children('/results')).toHaveLength(1);
   expect(world.children(`${path}/entries`)).toEqual([]);
+});
+
+test('the same parts succeed with a new request ID after the cause of their failure has gone, and a retry returns the same zxid', () => {
+  world.put('a');
+  const request = { ...world.take(), parts: [encodePart({ type: 'check', path: '/missing', version: null })] };
+  expect(() => world.call(1, 'CompleteItem', request)).toThrow(withCode(ErrorCode.NONODE));
+  world.do(creation('/missing'));
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, requestId: new Uint8Array(16).fill(1) };
+  const { zxid } = world.call(1, 'CompleteItem', { ...request, call });
+  world.put('b');
+  expect(world.call(2, 'CompleteItem', { ...request, call }).zxid).toBe(zxid);
+});
+
+test('a completion does not remove a new item that has the name of the held one', () => {
+  world.put('old');
+  const item = world.take();
+  world.do({ type: 'delete', path: `${path}/entries`, version: null, subtree: true });
+  world.put('new');
+  expect(world.call(1, 'TakeItem', item).state).toBe('lost');
+  expect(() => world.call(1, 'CompleteItem', item)).toThrow(withCode(ErrorCode.LOCKEXPIRED));
+  world.call(1, 'ReleaseItem', item);
+  expect(world.take()).toMatchObject({ text: 'new', attempt: 1 });
+});
+
+test('a delayed item keeps its ACL, and the znodes of a private queue are private', () => {
+  const owner = { credentials: [{ scheme: 'digest', credential: encodeUtf8('app:secret') }] };
+  const acl = [{ rights: 31, identity: { scheme: 'auth', id: '' } }];
+  world.call(1, 'PutItem', { path, id: world.newId(), delayMs: 1, acl }, owner);
+  world.call(1, 'PutItem', { path, id: world.newId(), priority: 999 }, owner);
+  expect(world.call(1, 'TakeItem', { path, id: world.newId() }, owner).state).toBe('held');
+  const znodes = ['entries', 'taken', 'attempts', 'line'].flatMap((name) => {
+    const names = world.do({ type: 'getChildren', path: `${path}/${name}`, watch: false }, 'app:secret')?.result?.children ?? [];
+    return names.map((each) => `${path}/${name}/${each}`);
+  });
+  expect(znodes.map((each) => world.do({ type: 'getData', path: each, watch: false })?.code)).toEqual(Array(5).fill(ErrorCode.NOAUTH));
+});
+
+test('a queue that has reached its quota can be emptied, but idle workers cannot exceed the quota', () => {
+  for (const text of ['a', 'b']) world.put(text);
+  world.do({ type: 'setQuota', path, quota: { countSoft: -1, countHard: 4, bytesSoft: -1, bytesHard: -1 } });
+  expect(() => world.put('c')).toThrow(withCode(ErrorCode.QUOTAEXCEEDED));
+  expect(drain(2)).toEqual(['a', 'b']);
+  expect(() => world.take()).toThrow(withCode(ErrorCode.QUOTAEXCEEDED));
+});
+
+test('a take can use the ID of a put, and a release needs the right token', () => {
+  const id = world.newId();
+  world.put('a', { id });
+  const item = world.take(1, { id });
+  expect(() => world.call(2, 'ReleaseItem', { ...item, token: 1 })).toThrow('token must be');
+  expect(world.call(3, 'TakeItem', item).state).toBe('held');
 });
 
 describe("in the caller's own session", () => {
@@ -174,6 +227,7 @@ describe("in the caller's own session", () => {
 test.each([
   ['PutItem', { id: 'short' }, 'id must be'],
   ['PutItem', { priority: 1_000 }, 'priority must be'],
+  ['PutItem', { delayMs: -1 }, 'delay_ms must be'],
   ['PutItem', { delayMs: 1e14 }, 'delay_ms must be'],
   ['TakeItem', { path: '/queue/' }, 'must not end with /'],
   ['TakeItem', { waitMs: -1 }, 'must not be negative'],

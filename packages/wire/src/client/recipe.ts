@@ -6,6 +6,7 @@ import { messageCodec } from './message-codec';
 import type { CallOptions } from './call-options';
 import { encodeOperation, type MultiPart } from './operation';
 import { OperationField } from './operation-table';
+import { answerToUnaryResponse, failingPart, pathOfPart } from './unary';
 
 /** Codecs for proto/grove/v1/recipe.proto. */
 
@@ -157,4 +158,18 @@ export function encodeMultiAfter(encodedParts: readonly Uint8Array[], parts: rea
   writer.append(own.bytes());
   writer.endMessage(begin);
   return writer.take();
+}
+
+/** Describes the part that made such a multi fail, if it is one of the caller's. `answer` is the encoded Answer. */
+export function failedPart(
+  encodedParts: readonly Uint8Array[],
+  answer: Uint8Array,
+): { path: string; multi: { part: number; response: Uint8Array } } | undefined {
+  const result = answerToUnaryResponse('multi', answer);
+  const part = result === null || result.code === 0 ? null : failingPart(result.response);
+  const encoded = encodedParts[part ?? -1];
+  if (result === null || part === null || encoded === undefined) return undefined;
+  const request = new ByteWriter(encoded.length + 8);
+  request.presentBytesField(1, encoded);
+  return { path: pathOfPart(request.take(), 0), multi: { part, response: result.response.slice() } };
 }

@@ -2,7 +2,7 @@ import { RecipeService, type Result } from '@grove/recipe-service';
 import type { Caller } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse, messageCodec, recipeMethods } from '@grove/wire';
-import { callFailure } from '../grpc/call-failure';
+import { callFailure, type FailureDetails } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
@@ -48,12 +48,12 @@ function blockingMethod<Request extends { readonly path: string }, Response>(
   return singleRequest((bytes, call) => {
     const request = decode(bytes);
     if (request === null) {
-      fail(call, metrics, name, ErrorCode.MARSHALLINGERROR, `malformed ${name} request`);
+      fail(call, metrics, name, { code: ErrorCode.MARSHALLINGERROR, message: `malformed ${name} request` });
       return null;
     }
     const served = serve(request, call.caller, (result) => {
       if (!result.ok) {
-        fail(call, metrics, name, result.code, result.message, request.path, result.retryAfterMs);
+        fail(call, metrics, name, { ...result, path: request.path, ...result.operation });
         return;
       }
       metrics.unaryCallsTotal.add(name, ErrorCode.OK);
@@ -68,12 +68,12 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
   return singleRequest((bytes, call) => {
     const request = decodeFollowHoldersRequest(bytes);
     if (request === null) {
-      fail(call, metrics, 'FollowHolders', ErrorCode.MARSHALLINGERROR, 'malformed FollowHolders request');
+      fail(call, metrics, 'FollowHolders', { code: ErrorCode.MARSHALLINGERROR, message: 'malformed FollowHolders request' });
       return null;
     }
     const release = limit.tryAcquire(call.caller);
     if (release === null) {
-      fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, limit.refusal, request.path);
+      fail(call, metrics, 'FollowHolders', { code: ErrorCode.THROTTLEDOP, message: limit.refusal, path: request.path });
       return null;
     }
     const count = (code: number): void => metrics.unaryCallsTotal.add('FollowHolders', code);
@@ -89,7 +89,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
   });
 }
 
-function fail(call: Call, metrics: Metrics, method: string, code: number, message: string, path = '', waitMs = 0): void {
-  metrics.unaryCallsTotal.add(method, code);
-  call.fail(callFailure({ code, message, path, retryAfterMs: waitMs }));
+function fail(call: Call, metrics: Metrics, method: string, failure: FailureDetails): void {
+  metrics.unaryCallsTotal.add(method, failure.code);
+  call.fail(callFailure(failure));
 }
