@@ -84,7 +84,7 @@ final class Background {
     static void callListener(Runnable listener) {
         try {
             listener.run();
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Throwable e) {
             LOG.error("A listener has failed", e);
         }
     }

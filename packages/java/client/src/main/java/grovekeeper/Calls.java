@@ -15,12 +15,17 @@ final class Calls {
     static final long ATTEMPT_LIMIT = SECONDS.toNanos(2);
 
     final Failover failover;
+    /** The {@code nanoTime} of the last success. */
+    volatile long succeededAt = System.nanoTime();
+
     private final Credentials credentials;
+    private final ClientObserver observer;
 
     /** The first response of an attempt. A stream continues in {@code rpc}. */
     record Answer<R>(R response, Rpc<R> rpc) {}
 
-    Calls(Failover failover, Credentials credentials) {
+    Calls(Failover failover, Credentials credentials, ClientObserver observer) {
+        this.observer = observer;
         this.failover = failover;
         this.credentials = credentials;
     }
@@ -32,6 +37,28 @@ final class Calls {
 
     /** {@code onFailure} learns how each attempt that was sent has failed, and may throw to prevent a retry. */
     <Q extends Message, R> Answer<R> send(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            CallOptions options,
+            Deadline deadline,
+            Consumer<Failure> onFailure)
+            throws InterruptedException {
+        long began = System.nanoTime();
+        String outcome = "INTERRUPTED";
+        try {
+            var answer = retry(method, request, options, deadline, onFailure);
+            outcome = "OK";
+            succeededAt = System.nanoTime();
+            return answer;
+        } catch (GroveException e) {
+            outcome = e.code().name();
+            throw e;
+        } finally {
+            observer.onCall(method.getBareMethodName(), outcome, System.nanoTime() - began);
+        }
+    }
+
+    private <Q extends Message, R> Answer<R> retry(
             MethodDescriptor<Q, R> method,
             Q request,
             CallOptions options,
@@ -75,6 +102,7 @@ final class Calls {
                 }
                 stalls += e.code() == Code.OPERATIONTIMEOUT ? 1 : 0;
                 previous = e.failure;
+                observer.onRetry(method.getBareMethodName(), e.code().name());
             }
         }
     }

@@ -16,21 +16,27 @@ final class Core {
     /** So do the session and the renewals of held locks, which must not wait behind thousands of waiters either. */
     final Calls renewals;
 
+    /** Never throws. It is application code, so it must not run on the event loop. */
+    final ClientObserver observer;
+
+    final ConnectionMonitor monitor;
     final Session session;
     final LockGuard guard = new LockGuard();
 
-    Core(Settings settings, Consumer<SessionState> listener) {
+    Core(Settings settings, Consumer<SessionState> listener, ClientObserver observer) {
+        this.observer = new GuardedObserver(observer);
         this.settings = settings;
         chroot = settings.chroot();
         dialer = new Dialer(settings);
         lifecycle = dialer.lifecycle;
-        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials), chroot);
+        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials, this.observer), chroot);
         // A holder with a short timeout must leave a silent replica sooner.
         long tick = Math.max(
                 Deadline.TICK / 2,
                 Math.min(Deadline.TICK, settings.sessionTimeout().toNanos() / 30));
-        queueing = new Calls(new Failover(dialer, tick, false), dialer.credentials);
-        renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials);
+        queueing = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
+        renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
+        monitor = new ConnectionMonitor(this);
         session = new Session(this, listener);
     }
 
@@ -75,6 +81,7 @@ final class Core {
         lifecycle.finishClose(
                 List.of(session::close, () -> settleWrites(Deadline.forCleanup(Lifecycle.CLOSE_WAIT))), () -> {
                     session.report(SessionState.CLOSED);
+                    monitor.report(ConnectionState.CLOSED);
                     requests.calls.failover.close();
                     queueing.failover.close();
                     renewals.failover.close();

@@ -28,6 +28,7 @@ public final class GroveBuilder {
     private Duration retryTimeout = Duration.ofSeconds(30);
     private Duration connectTimeout;
     private Consumer<SessionState> stateListener;
+    private ClientObserver observer = new ClientObserver() {};
 
     GroveBuilder(Map<String, String> environment) {
         this.environment = environment;
@@ -128,9 +129,15 @@ public final class GroveBuilder {
         return this;
     }
 
+    /** Sets the receiver of the client's measurements, for metrics. */
+    public GroveBuilder observer(ClientObserver observer) {
+        this.observer = requireNonNull(observer, "observer");
+        return this;
+    }
+
     /** Connects, and verifies the credentials and the cluster ID. */
     public GroveClient connect() throws InterruptedException {
-        return GroveClient.open(settings(), connectTimeout == null ? retryTimeout : connectTimeout, stateListener);
+        return GroveClient.open(settings(), connectTimeout == null ? retryTimeout : connectTimeout, stateListener, observer);
     }
 
     Settings settings() {

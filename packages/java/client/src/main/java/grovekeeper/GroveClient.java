@@ -39,9 +39,9 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return (endpoints.length == 0 ? builder() : builder().endpoints(endpoints)).connect();
     }
 
-    static GroveClient open(Settings settings, Duration timeout, Consumer<SessionState> listener)
+    static GroveClient open(Settings settings, Duration timeout, Consumer<SessionState> listener, ClientObserver observer)
             throws InterruptedException {
-        var core = new Core(settings, listener);
+        var core = new Core(settings, listener, observer);
         var client = new GroveClient(core);
         Deadline deadline = core.lifecycle.deadline(timeout);
         try {
@@ -82,6 +82,19 @@ public final class GroveClient extends Znodes implements AutoCloseable {
     /** Returns the ID of the cluster. */
     public Optional<String> clusterId() {
         return Optional.of(core.dialer.clusterId.get()).filter(id -> !id.isEmpty());
+    }
+
+    /** Returns the state of the connection. Unless a listener keeps it current, this asks the cluster, and waits for up to 3 s. */
+    public ConnectionState connectionState() {
+        return core.monitor.state();
+    }
+
+    /**
+     * Reports the current state of the connection and each change, in order, on a thread of the library. While it has a
+     * listener, the client checks the cluster once per second. Returns an action that removes the listener.
+     */
+    public Runnable onConnectionState(Consumer<ConnectionState> listener) {
+        return core.monitor.listen(Objects.requireNonNull(listener, "listener"));
     }
 
     /** Waits for an exclusive lock. A queued caller keeps waiting through outages, and leaves the queue if it is interrupted. */

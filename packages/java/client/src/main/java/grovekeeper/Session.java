@@ -122,6 +122,7 @@ final class Session {
             if (session != null && session.getSessionId() == id && current.compareAndSet(session, null)) {
                 Lifecycle.LOG.warn("Session {} has ended, with its locks and ephemeral znodes", id);
                 report(SessionState.EXPIRED);
+                core.monitor.onSessionEnded();
             }
         }
         core.guard.checkLocks();
