@@ -7,6 +7,7 @@ import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { buildGoProgram } from './load/build-go-program';
 import { JavaClient } from './load/java-client';
+import { cpuMsBetween, treeUsage } from './process-tree';
 import { Figures, type Suite, type SuiteContext } from './suite';
 import { BASELINE_CHECKOUT } from './targets/grove';
 
@@ -24,6 +25,7 @@ const WORKLOADS = [
   { name: 'write, one at a time', operation: 'write', count: 1 },
   { name: '1,000 idle watches', operation: 'watch', count: 1_000 },
   { name: 'lock and release, one at a time', operation: 'lock', count: 1 },
+  { name: 'lock hand-over, 8 contenders', operation: 'contend', count: 8 },
   { name: '300 idle locks', operation: 'idle-lock', count: 300 },
 ] as const;
 type Workload = (typeof WORKLOADS)[number];
@@ -60,12 +62,18 @@ export const librariesSuite: Suite = {
       libraries.push(...javaLibraries(context));
       const client = await connect({ endpoints: cluster.endpoints() });
       await client.create(PATH, new Uint8Array(100)).finally(() => client.close());
+      const pids = cluster.ids.map((id) => cluster.pid(id));
       const run = async (library: Library, workload: Workload): Promise<number[]> => {
         const { operation, count } = workload;
         const leader = await cluster.leader();
         const endpoint = (library.usesZooKeeperPort === true ? cluster.zooKeeperEndpoints() : cluster.endpoints())[leader - 1] ?? '';
         const seconds = isIdle(workload) ? IDLE_SECONDS : (context.seconds ?? SECONDS);
-        if (library.command instanceof JavaClient) return numbersOf(await library.command.measure(endpoint, operation, seconds, PATH));
+        if (library.command instanceof JavaClient) {
+          const before = pids.map(treeUsage);
+          const [rate = NaN, clientCpu = NaN] = numbersOf(await library.command.measure(endpoint, operation, seconds, PATH));
+          const serverMs = before.reduce((sum, usage, at) => sum + cpuMsBetween(usage, treeUsage(pids[at] ?? 0)), 0);
+          return [rate, clientCpu, (serverMs * 1_000) / (rate * seconds)];
+        }
         const [file, ...first] = library.command;
         const args = [...first, endpoint, operation, count, seconds, PATH, ...(library.last === undefined ? [] : [library.last])];
         const PYTHONPATH = join(library.checkout ?? repositoryRoot, 'packages', 'python', 'src');
@@ -73,7 +81,11 @@ export const librariesSuite: Suite = {
         return numbersOf((await promisify(execFile)(file, args.map(String), options)).stdout);
       };
       for (const workload of WORKLOADS.filter(({ name }) => name.includes(context.only))) {
-        const own = libraries.filter(({ workloads }) => workloads.some((text) => workload.name.includes(text)));
+        const isJavaOnly = workload.operation === 'contend';
+        const own = libraries.filter(
+          ({ workloads, command }) =>
+            workloads.some((text) => workload.name.includes(text)) && (!isJavaOnly || command instanceof JavaClient),
+        );
         // The first round warms up the replicas and the JVMs.
         for (let round = isIdle(workload) ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
           const results = new Map<string, number[]>();
@@ -96,10 +108,12 @@ function record(
   { name, peer, baseline }: Library,
   results: ReadonlyMap<string, readonly number[]>,
 ): void {
-  const [first = NaN, second = NaN] = results.get(name) ?? [];
-  const [peerFirst, peerSecond = NaN] = results.get(peer ?? '') ?? [];
+  const [first = NaN, second = NaN, serverCpu = NaN] = results.get(name) ?? [];
+  const [peerFirst, peerSecond = NaN, peerServerCpu] = results.get(peer ?? '') ?? [];
   const [baselineFirst] = results.get(baseline ?? '') ?? [];
   const note = (metric: string, unit: string, value: number): void => figures.record(workload.name, name, metric, unit, value);
+  if (!Number.isNaN(serverCpu)) note('server cpu', 'us/op', serverCpu);
+  if (peerServerCpu !== undefined) note('server cpu / peer', 'x', serverCpu / peerServerCpu);
   if (isIdle(workload)) {
     note('client cpu', '% of a core', first);
     note('threads', '', second);
@@ -168,7 +182,7 @@ function javaLibraries({ log, quick, signal }: SuiteContext): Library[] {
   ] as const;
   return libraries.flatMap(({ main, ...library }) => {
     const command = JavaClient.start(main, JIT_WARM_UP_SECONDS[quick ? 'quick' : 'full'], signal);
-    if (command instanceof JavaClient) return [{ ...library, workloads: ['at a time'], command }];
+    if (command instanceof JavaClient) return [{ ...library, workloads: ['at a time', 'hand-over'], command }];
     log(`${library.name}: SKIPPED: ${command.missing}`);
     return [];
   });

@@ -3,11 +3,15 @@ import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 
 /**
  * Measures a client library, one call at a time. One JVM serves all rounds, so that it keeps its compiled code.
  *
- * <p>Each line of input is {@code ENDPOINT read|write|lock SECONDS WARM_UP_SECONDS PATH}, where the warm-up's time is an
+ * <p>Each line of input is {@code ENDPOINT read|write|lock|contend SECONDS WARM_UP_SECONDS PATH}, where the warm-up's time is an
  * upper limit. Each line of output has the calls per second, and the process's CPU time per call in microseconds.
  */
 final class Measurement {
@@ -17,6 +21,8 @@ final class Measurement {
     private static final long QUIET_COMPILER_MS = 20;
     /** The warm-up ends after this many quiet seconds in a row. One is too few, because a compilation counts at its end. */
     private static final int QUIET_SECONDS = 5;
+
+    private static final int CONTENDERS = 8;
 
     interface Call {
         void run() throws Exception;
@@ -34,21 +40,25 @@ final class Measurement {
     static void serve(Library library) throws Exception {
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String connectedTo = null;
-        Client client = null;
+        var clients = new ArrayList<Client>();
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ");
             // A new connection runs rare branches, for which HotSpot discards compiled code.
             if (!words[0].equals(connectedTo)) {
-                if (client != null) {
-                    client.connection().close();
+                for (Client each : clients) {
+                    each.connection().close();
                 }
+                clients.clear();
                 connectedTo = words[0];
-                client = library.connect(connectedTo, words[4], new byte[100]);
             }
-            Call call = switch (words[1]) {
-                case "read" -> client.read();
-                case "write" -> client.write();
-                case "lock" -> client.lock();
+            while (clients.size() < (words[1].equals("contend") ? CONTENDERS : 1)) {
+                clients.add(library.connect(connectedTo, words[4], new byte[100]));
+            }
+            List<Call> call = switch (words[1]) {
+                case "read" -> List.of(clients.get(0).read());
+                case "write" -> List.of(clients.get(0).write());
+                case "lock" -> List.of(clients.get(0).lock());
+                case "contend" -> clients.stream().map(Client::lock).toList();
                 default -> throw new IllegalArgumentException("unknown operation: " + words[1]);
             };
             warmUp(call, Integer.parseInt(words[3]));
@@ -56,7 +66,7 @@ final class Measurement {
         }
     }
 
-    private static void warmUp(Call call, int maxSeconds) throws Exception {
+    private static void warmUp(List<Call> call, int maxSeconds) throws Exception {
         var compiler = ManagementFactory.getCompilationMXBean();
         long calls = 0;
         for (int second = 0, quiet = 0; second < maxSeconds; second++) {
@@ -73,12 +83,31 @@ final class Measurement {
         }
     }
 
-    private static void measure(Call call, double seconds) throws Exception {
+    private static void measure(List<Call> call, double seconds) throws Exception {
         Duration cpu = cpuTime();
         long start = System.nanoTime();
         double calls = repeat(call, seconds);
         double elapsed = (System.nanoTime() - start) / 1e9;
         System.out.println(calls / elapsed + " " + cpuTime().minus(cpu).toNanos() / 1e3 / calls);
+    }
+
+    /** Repeats each call on its own thread, and returns the total number of calls. */
+    private static long repeat(List<Call> calls, double seconds) throws Exception {
+        if (calls.size() == 1) {
+            return repeat(calls.get(0), seconds);
+        }
+        var threads = Executors.newFixedThreadPool(calls.size());
+        try {
+            long total = 0;
+            for (var result : threads.invokeAll(calls.stream()
+                    .<Callable<Long>>map(call -> () -> repeat(call, seconds))
+                    .toList())) {
+                total += result.get();
+            }
+            return total;
+        } finally {
+            threads.shutdown();
+        }
     }
 
     private static long repeat(Call call, double seconds) throws Exception {
