@@ -23,7 +23,9 @@ const POLL_INTERVAL_MS = 40;
  * If the leader's last confirmation of the session is younger than this fraction of the session timeout, it is used without waiting for a
  * new confirmation.
  */
-export const RECENT_FRACTION = 0.1;
+const RECENT_FRACTION = 0.1;
+/** The same for a first grant, which is renewed sooner instead. A session that is merely kept alive is then never too old. */
+const FIRST_RECENT_FRACTION = 0.25;
 /** Allowance for rounding: the engine rounds the age of a session confirmation up to whole milliseconds. */
 const ROUNDING_MS = 1;
 /**
@@ -36,6 +38,11 @@ const DEFAULT_WAIT_MS = 1_000;
 /** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
 const RENEWAL_INTERVAL_MS = 1_000;
 
+/** Returns the age up to which a confirmation is used without waiting for a new one. */
+export function recentMs(timeoutMs: number, isFirst: boolean): number {
+  return timeoutMs * (isFirst ? FIRST_RECENT_FRACTION : RECENT_FRACTION);
+}
+
 /** Returns how long a call may block. It returns well within the session's timeout, because only a call renews the session. */
 export function waitMsOf(requestedMs: number, timeoutMs: number): number {
   return Math.min(requestedMs > 0 ? requestedMs : DEFAULT_WAIT_MS, timeoutMs / 2);
@@ -44,7 +51,8 @@ export function waitMsOf(requestedMs: number, timeoutMs: number): number {
 /** Returns how long a grant is valid, counted from the call's arrival, and when to renew it. */
 export function renewalOf({ atMs, timeoutMs }: Confirmation, arrivedMs: number): { readonly validMs: number; readonly nextCallMs: number } {
   const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - arrivedMs);
-  return { validMs, nextCallMs: Math.floor(Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10)) };
+  const overdueMs = Math.max(0, arrivedMs - atMs - recentMs(timeoutMs, false));
+  return { validMs, nextCallMs: Math.floor(Math.max(0, Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10) - overdueMs)) };
 }
 
 /**
@@ -57,6 +65,7 @@ export function confirmSession(
   caller: Caller | undefined,
   shouldContinue: () => boolean,
   done: (result: Result<Confirmation>) => void,
+  isFirst = false,
 ): void {
   const sinceMs = clock.nowMs();
   let isDone = false;
@@ -89,7 +98,7 @@ export function confirmSession(
         }
         const { confirmedMsAgo, timeoutMs } = result.value;
         const atMs = clock.nowMs() - confirmedMsAgo;
-        if (confirmedMsAgo <= timeoutMs * RECENT_FRACTION || atMs + ROUNDING_MS >= sinceMs)
+        if (confirmedMsAgo <= recentMs(timeoutMs, isFirst) || atMs + ROUNDING_MS >= sinceMs)
           settle({ ok: true, value: { atMs, timeoutMs } });
         else if (!isDone) clock.setTimer(POLL_INTERVAL_MS, poll);
       },

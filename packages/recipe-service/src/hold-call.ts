@@ -20,6 +20,8 @@ const NODE_GONE = 'the lock node is gone: either its session expired or the node
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
 const NO_LEADER = { code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' };
 
+type Found = CreatedLockNode & { readonly isCreated?: true };
+
 /** Ends a call with the state LOST. */
 class Lost extends Error {}
 
@@ -73,11 +75,12 @@ export class HoldCall {
       const identities = yield* valueOf<readonly string[]>((done) => engine.authenticateInSession(session, caller, credentials, done));
       this.auth = asAuthenticated(this.auth, identities);
     }
+    const zxidBefore = engine.appliedZxid;
     const found = yield* this.find();
     const { lockNode } = found;
-    // In the caller's session, the result of a create can be that of an earlier attempt, whose node may have been deleted since.
-    if (found.confirmation === null) yield* this.verify(lockNode);
-    let confirmation = found.confirmation ?? (yield* this.confirm(lockNode));
+    // A create that was logged during this call has verified everything. A retry can return an earlier one, whose node may be gone.
+    if (!found.isCreated || lockNode.token <= zxidBefore) yield* this.verify(lockNode);
+    let confirmation = found.confirmation ?? (yield* this.confirm(lockNode, this.request.token === 0));
     const isGranted = this.holds || parseLockNode(lockNode.znode)?.kind === 'instance';
     const queued = isGranted ? null : yield* this.waitForLock(lockNode, waitMsOf(this.request.waitMs, confirmation.timeoutMs));
     if (queued !== null) return { state: 'queued', ...lockNode, ...queued, zxid: engine.appliedZxid };
@@ -104,7 +107,7 @@ export class HoldCall {
   }
 
   /** Finds the caller's lock node, or creates it in a first call. */
-  private *find(): Task<CreatedLockNode> {
+  private *find(): Task<Found> {
     const { token, session } = this.request;
     const known = this.deps.nodeCache.get(this.keys.prefix);
     if (known !== undefined) {
@@ -112,7 +115,7 @@ export class HoldCall {
       this.isExempt = this.arrivedMs - known.exemptMs >= EXEMPT_INTERVAL_MS;
       if (this.isExempt) known.exemptMs = this.arrivedMs;
     }
-    const found = known === undefined ? yield* this.search() : { lockNode: known.lockNode, confirmation: null };
+    const found: Found = known === undefined ? yield* this.search() : { lockNode: known.lockNode, confirmation: null };
     const { lockNode } = found;
     if (known === undefined) this.deps.nodeCache.add(this.keys.prefix, lockNode);
     check(token === 0 || token === lockNode.token, `the lock node for this ID has fencing token ${lockNode.token}, not ${token}`);
@@ -120,7 +123,7 @@ export class HoldCall {
     return found;
   }
 
-  private *search(): Task<CreatedLockNode> {
+  private *search(): Task<Found> {
     const { request, keys, auth } = this;
     const { calls, ports, nodeCreator } = this.deps;
     const { token, path, session } = request;
@@ -137,7 +140,7 @@ export class HoldCall {
       const outcome = yield* request.release
         ? valueOf<IdAlreadyUsed | null>((done) => nodeCreator.consumeId(request, keys, auth, done))
         : this.create(order);
-      if (outcome !== null && 'lockNode' in outcome) return outcome;
+      if (outcome !== null && 'lockNode' in outcome) return { ...outcome, isCreated: true };
       // The ID was used before, possibly in a call to another replica.
       if (outcome !== null) name = (yield* this.readQueue(outcome.takenZxid)).order.find(keys.prefix);
     }
@@ -181,10 +184,10 @@ export class HoldCall {
     if (result === null) throw new Lost(NODE_GONE);
   }
 
-  private confirm({ sessionId }: LockNodeRef): Task<Confirmation> {
+  private confirm({ sessionId }: LockNodeRef, isFirst = false): Task<Confirmation> {
     const session = this.request.session ?? { sessionId, sessionSecret: this.keys.secret };
     return this.inSession(sessionId, NODE_GONE, (done) =>
-      confirmSession(this.deps.ports, session, this.auth.caller, () => !this.isDone, done),
+      confirmSession(this.deps.ports, session, this.auth.caller, () => !this.isDone, done, isFirst),
     );
   }
 

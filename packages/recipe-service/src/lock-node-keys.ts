@@ -1,4 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2';
+import { bytesToHex } from '@noble/hashes/utils';
 import { encodeUtf8 } from '@grove/wire';
 
 /**
@@ -40,6 +41,6 @@ export function deriveLockNodeKeys(path: string, id: string): LockNodeKeys {
 }
 
 function uuid(bytes: Uint8Array): string {
-  const digits = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const digits = bytesToHex(bytes);
   return UUID_CUTS.map((end, at) => digits.slice(UUID_CUTS[at - 1] ?? 0, end)).join('-');
 }

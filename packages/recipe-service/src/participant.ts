@@ -1,6 +1,6 @@
 import { ErrorCode, causeOf } from '@grove/wire';
 import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
-import { RECENT_FRACTION, confirmSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
+import { confirmSession, recentMs, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
@@ -133,7 +133,7 @@ export class Participant {
     const { ports } = this.deps;
     const session = this.sessionOf(node);
     let { confirmation } = this;
-    if (confirmation === null || ports.clock.nowMs() - confirmation.atMs > confirmation.timeoutMs * (isRenewal ? RECENT_FRACTION : 1 / 3)) {
+    if (confirmation === null || ports.clock.nowMs() - confirmation.atMs > recentMs(confirmation.timeoutMs, !isRenewal)) {
       confirmation = yield* this.confirm((done) => confirmSession(ports, session, this.auth.caller, () => true, done));
     }
     return confirmation && { state: 'held', sessionId: session.sessionId, ...renewalOf(confirmation, this.arrivedMs) };

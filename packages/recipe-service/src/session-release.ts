@@ -22,11 +22,9 @@ export function* releaseInSession(
   const login = yield* valueOf<readonly string[]>((done) => engine.authenticateInSession(session, connection, [], done));
   const auth = asAuthenticated({ caller: connection, credentials: [] }, login);
   // After either step, this replica has applied the create, or the create can no longer succeed.
-  yield* valueOf<unknown>((done) =>
-    request.token === 0
-      ? nodeCreator.consumeId(request, keys, auth, done)
-      : calls.waitForZxid(request.token, request.path, auth, done, details),
-  );
+  if (request.token === 0) yield* valueOf((done) => nodeCreator.consumeId(request, keys, auth, done));
+  else if (request.token > engine.appliedZxid)
+    yield* valueOf((done) => calls.waitForZxid(request.token, request.path, auth, done, details));
   const prefix = childOf(request.path, keys.prefix);
   const path =
     nodeCache.get(keys.prefix)?.lockNode.znode ??
