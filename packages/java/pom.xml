@@ -1,20 +1,82 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Builds both artifacts. It is not their parent, so each POM is complete by itself. -->
+<!-- Builds all modules, and is their parent. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>grovekeeper</groupId>
   <artifactId>grove-java</artifactId>
   <version>0.5.0</version>
   <packaging>pom</packaging>
-
-  <properties>
-    <maven.install.skip>true</maven.install.skip>
-  </properties>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <modules>
     <module>junit</module>
     <module>client</module>
   </modules>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <junit.version>5.14.5</junit.version>
+    <slf4j.version>2.0.17</slf4j.version>
+    <grove.doclint>all,-missing</grove.doclint>
+    <grove.target>target</grove.target>
+  </properties>
+
+  <build>
+    <directory>${grove.target}</directory>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${project.basedir}/..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <version>3.14.1</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <version>3.5.4</version>
+        </plugin>
+        <!-- Maven's default versions of these two plugins write the current time into a jar. -->
+        <plugin>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.4.2</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>**/src/**/*.java</include>
+              </includes>
+              <palantirJavaFormat>
+                <version>2.103.0</version>
+              </palantirJavaFormat>
+            </java>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
 
   <profiles>
     <profile>
@@ -28,6 +90,40 @@
       <modules>
         <module>examples/scheduler</module>
       </modules>
+    </profile>
+    <!-- Warnings are errors only in this profile, so that a warning added by a newer JDK cannot break a build. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <grove.target>target/lint</grove.target>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Error Prone needs the JVM options in .mvn/jvm.config. -->
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs>
+                <!-- Dependencies refer to annotations that they do not include. -->
+                <arg>-Xlint:all,-processing,-classfile</arg>
+                <arg>-Xdoclint:${grove.doclint}</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- Callbacks and timers return futures that have no result. -->
+                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>2.42.0</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

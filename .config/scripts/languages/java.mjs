@@ -1,12 +1,10 @@
 /** The checks for Java code. */
 import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { globSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 
-/** Spotless has no configuration in the other modules of packages/java. */
-const formatted = ['packages/java/client', 'packages/java/examples/scheduler', 'test/clients/conformance/java'];
-const linted = ['packages/java/junit', ...formatted];
+const driver = 'test/clients/conformance/java';
 
 /**
  * Runs Maven in packages/java. The driver and the example are built there too, because they depend on the unpublished client.
@@ -20,10 +18,12 @@ function maven(...args) {
   return { command, directory: join(repositoryRoot, 'packages', 'java') };
 }
 
-/** @param {'check' | 'apply'} goal */
+/**
+ * The parent POM's patterns cover all sources below packages/java.
+ * @param {'check' | 'apply'} goal
+ */
 function spotless(goal) {
-  const modules = formatted.map((path) => relative('packages/java', path)).join();
-  return maven('--projects', modules, `com.diffplug.spotless:spotless-maven-plugin:${goal}`);
+  return maven('--projects', `.,../../${driver}`, `com.diffplug.spotless:spotless-maven-plugin:${goal}`);
 }
 
 /** @returns {string | null} */
@@ -34,7 +34,8 @@ export function missingTool() {
 /** @returns {import('./main.mjs').Step[]} */
 export function checks() {
   // Maven reports warnings only for the files that it recompiles.
-  for (const project of linted) rmSync(join(repositoryRoot, project, 'target', 'lint'), { recursive: true, force: true });
+  const outputs = globSync(['packages/java/{*,examples/*}/target/lint', `${driver}/target/lint`], { cwd: repositoryRoot });
+  for (const output of outputs) rmSync(join(repositoryRoot, output), { recursive: true });
   return [spotless('check'), maven('-Plint', 'test-compile')];
 }
 

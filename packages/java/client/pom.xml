@@ -1,27 +1,27 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>grovekeeper</groupId>
+  <parent>
+    <groupId>grovekeeper</groupId>
+    <artifactId>grove-java</artifactId>
+    <version>0.5.0</version>
+  </parent>
   <artifactId>grove-client</artifactId>
-  <version>0.5.0</version>
   <description>The Java client of Grove: znodes, watches, locks, leader election and service discovery over gRPC.</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-    </license>
-  </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <grpc.version>1.79.0</grpc.version>
-    <!-- The compiler must not be newer than the protobuf-java that grpc-protobuf depends on. -->
-    <protoc.version>3.25.8</protoc.version>
+    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- The directory that contains grove/v1/*.proto. -->
     <grove.proto>${project.basedir}/../../../proto</grove.proto>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -40,7 +40,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <version>2.0.17</version>
+      <version>${slf4j.version}</version>
     </dependency>
     <dependency>
       <groupId>grovekeeper</groupId>
@@ -51,34 +51,25 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.5</version>
+      <version>${junit.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
-      <version>2.0.17</version>
+      <version>${slf4j.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>${project.basedir}/..</directory>
-        <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.2</version>
         <configuration>
-          <protocVersion>${protoc.version}</protocVersion>
+          <protocVersion>${protobuf.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${grove.proto}</sourceDirectory>
           </sourceDirectories>
@@ -103,12 +94,7 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
         <configuration>
           <properties>
             <!-- The tests mostly wait for timeouts. -->
@@ -122,58 +108,130 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>2.103.0</version>
-            </palantirJavaFormat>
-          </java>
+          <!-- Otherwise a second build would shade the result of the first. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <!-- Bundles everything except SLF4J. After changing a dependency, update THIRD-PARTY-NOTICES in src/main/resources. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <artifactSet>
+            <excludes>
+              <exclude>org.slf4j:*</exclude>
+            </excludes>
+          </artifactSet>
+          <filters>
+            <filter>
+              <artifact>*:*</artifact>
+              <includes>
+                <include>grovekeeper/**</include>
+                <include>grove/v1/*.class</include>
+                <include>io/grpc/**</include>
+                <include>io/perfmark/**</include>
+                <include>com/google/common/**</include>
+                <include>com/google/gson/**</include>
+                <include>com/google/protobuf/**</include>
+                <include>com/google/rpc/*</include>
+                <include>com/google/thirdparty/**</include>
+                <include>META-INF/services/io.grpc.*</include>
+                <include>META-INF/maven/grovekeeper/**</include>
+                <include>META-INF/LICENSE</include>
+                <include>META-INF/THIRD-PARTY-NOTICES</include>
+              </includes>
+              <!-- The client uses the JDK's sockets and TLS. Without these classes, Netty does not try to load native code. -->
+              <excludes>
+                <exclude>**/netty/channel/epoll/**</exclude>
+                <exclude>**/netty/internal/tcnative/**</exclude>
+              </excludes>
+            </filter>
+            <filter>
+              <artifact>com.google.guava:*</artifact>
+              <excludes>
+                <exclude>META-INF/**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+          <relocations>
+            <relocation>
+              <pattern>io.grpc</pattern>
+              <shadedPattern>grovekeeper.shaded.io.grpc</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.perfmark</pattern>
+              <shadedPattern>grovekeeper.shaded.io.perfmark</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>com.google</pattern>
+              <shadedPattern>grovekeeper.shaded.com.google</shadedPattern>
+            </relocation>
+            <!-- An ordinary pattern would also rename the gRPC services. -->
+            <relocation>
+              <rawString>true</rawString>
+              <pattern>^grove/v1/</pattern>
+              <shadedPattern>grovekeeper/shaded/grove/v1/</shadedPattern>
+            </relocation>
+          </relocations>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+          </transformers>
+        </configuration>
+      </plugin>
+      <!-- The descriptor names relocated classes, so it is added after the shading. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.2.2.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <overwriteExistingFiles>true</overwriteExistingFiles>
+          <module>
+            <moduleInfoSource>
+              module grovekeeper {
+                exports grovekeeper;
+                requires java.logging;
+                requires java.naming;
+                requires jdk.unsupported;
+                requires org.slf4j;
+                uses grovekeeper.shaded.io.grpc.LoadBalancerProvider;
+                uses grovekeeper.shaded.io.grpc.NameResolverProvider;
+                provides grovekeeper.shaded.io.grpc.LoadBalancerProvider
+                  with grovekeeper.shaded.io.grpc.internal.PickFirstLoadBalancerProvider;
+                provides grovekeeper.shaded.io.grpc.NameResolverProvider
+                  with grovekeeper.shaded.io.grpc.internal.DnsNameResolverProvider;
+              }
+            </moduleInfoSource>
+          </module>
         </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Warnings are errors only in this profile, so that a warning added by a newer JDK cannot break a build. -->
     <profile>
       <id>lint</id>
       <build>
-        <directory>target/lint</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing</arg>
-                <arg>-Xdoclint:all,-missing</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <!-- Callbacks and timers return futures that have no result. -->
-                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>2.42.0</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
             <executions>
               <!-- Error Prone would spend most of its time on the stubs, so they are compiled first, without it. -->
               <execution>

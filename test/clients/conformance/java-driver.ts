@@ -1,13 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
 
 const DRIVER = 'test/clients/conformance/java';
 const INPUTS = [
-  ...['pom.xml', 'LICENSE', 'junit/pom.xml', 'client/pom.xml', 'client/src/main'].map((path) => `packages/java/${path}`),
+  // Maven reads the POM of every module, also of those that it does not build.
+  ...globSync('packages/java/*/pom.xml', { cwd: repositoryRoot }),
+  ...['pom.xml', 'LICENSE', 'client/src/main'].map((path) => `packages/java/${path}`),
   ...['coordination', 'recipe'].map((name) => `proto/grove/v1/${name}.proto`),
   ...['pom.xml', 'src'].map((path) => `${DRIVER}/${path}`),
 ];
@@ -39,6 +41,7 @@ export function buildJavaDriver(output: string): { readonly classPath: string } 
     try {
       for (const file of files) cpSync(join(repositoryRoot, file), join(work, file));
       const args = ['--batch-mode', '--quiet', '--file', 'packages/java', '-Pdriver', '-Dmaven.test.skip', 'package'];
+      args.push('--projects', `../../${DRIVER}`, '--also-make');
       const failure = runBuildCommand('mvn', args, work, { MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} ${QUICK_JVM.join(' ')}` });
       if (failure?.includes('COMPILATION ERROR') === true) throw new Error(failure);
       if (failure !== null) return { missing: failure };

@@ -139,6 +139,7 @@ public final class Cache implements AutoCloseable {
         return response.getConsistent();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Two changes of a path can be equal.
     private void publish() {
         Map<String, Change> last = new HashMap<>();
         if (isReloading) {

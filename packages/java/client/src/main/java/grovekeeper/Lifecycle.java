@@ -3,9 +3,9 @@ package grovekeeper;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,10 @@ final class Lifecycle {
     static final Duration CLOSE_WAIT = Duration.ofSeconds(3);
 
     /** Runs network I/O and timers. It never blocks, and never runs application code. */
-    final EventLoop eventLoop = new EventLoopFactory().loop;
+    /** Belongs to no group. A group would report the loop's end on a thread that delays the JVM's exit by a second. */
+    final EventLoop eventLoop =
+            new SingleThreadIoEventLoop(null, new DefaultThreadFactory("grove-io", true), NioIoHandler.newFactory());
+
     /** Starts a thread whenever none is idle, so that a blocked callback cannot delay a renewal. */
     final ExecutorService workers = newPool("grove-worker", Integer.MAX_VALUE, new SynchronousQueue<>());
     /** Calls the state listener, in order. */
@@ -36,24 +39,6 @@ final class Lifecycle {
     /** Work that can block. */
     interface Task {
         void run() throws InterruptedException;
-    }
-
-    /**
-     * Creates a loop that belongs to no group. A group would report the loop's end on Netty's global thread, which is not a
-     * daemon and would delay the JVM's exit by a second. The group gets a stand-in that never starts.
-     */
-    private static final class EventLoopFactory extends NioEventLoopGroup {
-        EventLoop loop;
-
-        EventLoopFactory() {
-            super(1, new DefaultThreadFactory("grove-io", true));
-        }
-
-        @Override
-        protected EventLoop newChild(Executor executor, Object... args) throws Exception {
-            loop = super.newChild(executor, args);
-            return new DefaultEventLoop(this);
-        }
     }
 
     private static ExecutorService newPool(String name, int size, BlockingQueue<Runnable> queue) {

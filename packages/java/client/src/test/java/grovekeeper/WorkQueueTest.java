@@ -59,7 +59,7 @@ class WorkQueueTest {
             queue.take(item -> {
                 Claim claim = grove.core.guard.held.iterator().next().claim;
                 Moment first = claim.validUntil;
-                eventually(() -> claim.validUntil != first);
+                eventually(() -> !claim.validUntil.equals(first));
                 assertArrayEquals(bytes("a"), item.data());
             });
             assertEquals(0, queue.size());

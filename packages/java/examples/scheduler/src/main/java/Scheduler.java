@@ -5,6 +5,7 @@ import grovekeeper.*;
 import java.util.List;
 
 /** A job scheduler. Every process is a worker, and the leader also assigns the jobs. See docs/guides/examples.md. */
+@SuppressWarnings("DefaultPackage")
 public record Scheduler(GroveClient grove, String name) {
     private static final String ELECTION = "/scheduler/leader";
     private static final String WORKERS = "/scheduler/workers";

@@ -17,7 +17,7 @@ final class Probes {
 
     /** Opens a ZooKeeper session with a timeout of 1 ms, and returns the timeout that the replica grants. */
     static int minimumSessionTimeout(String connectString) throws IOException {
-        String[] address = connectString.split(":");
+        String[] address = connectString.split(":", 2);
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             socket.setSoTimeout(30_000);
             // The length, protocol version, last zxid, timeout, session ID and password length. The password is all zeros.

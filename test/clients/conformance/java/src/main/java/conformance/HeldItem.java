@@ -9,8 +9,7 @@ import java.util.concurrent.ExecutionException;
 
 /** A take whose handler waits until the item is released or rejected. */
 final class HeldItem implements AutoCloseable {
-    private static final RuntimeException REJECTED = new IllegalStateException("the item was rejected");
-
+    private final RuntimeException rejection = new IllegalStateException("the item was rejected");
     private final CompletableFuture<Object> taken = new CompletableFuture<>();
     private final CompletableFuture<Boolean> isAccepted = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -37,14 +36,14 @@ final class HeldItem implements AutoCloseable {
                 item.whenLost().thenRun(() -> Output.write("handle", request.id(), "event", "lost"));
                 taken.complete(object("data", item.data(), "attempt", item.attempt()));
                 if (!isAccepted.get()) {
-                    throw REJECTED;
+                    throw rejection;
                 }
             });
             if (!hasItem) {
                 throw new Handles.Busy();
             }
         } catch (ExecutionException | InterruptedException | RuntimeException e) {
-            if (e != REJECTED) {
+            if (e != rejection) {
                 taken.completeExceptionally(e);
                 ended.completeExceptionally(e);
             }
