@@ -1,16 +1,19 @@
 package grovekeeper;
 
+import com.google.protobuf.ByteString;
 import grove.v1.Coordination.*;
 import grove.v1.CoordinationServiceGrpc;
 import java.util.*;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A local copy of the readable znodes of a subtree. It follows all changes, including the client's own, after a short delay, and never
+ * A local copy of the readable znodes of a subtree. It follows all changes after a short delay, for which {@link #sync} waits, and never
  * shows a part of a multi. During an outage or a refusal, it keeps its state, and {@link #error} returns the refusal. A child's creation
  * or deletion does not update the parent's Stat.
  */
 public final class Cache implements AutoCloseable {
-    /** Receives the changes in order, on the cache's own thread. The cache does not advance while a call runs. */
+    /** Receives the changes in order, on a thread of the library. The cache does not advance while a call runs, and logs what it throws. */
     public interface Listener {
         /** Reports a znode's new state, which is empty if it was deleted or is no longer readable. */
         void onChange(String path, Optional<Node> node);
@@ -23,10 +26,8 @@ public final class Cache implements AutoCloseable {
 
     private final Core core;
     private final Subscription<WatchRequest, WatchResponse> stream;
-    /** Its cursor is that of the last response. */
-    private final WatchRequest.Builder request;
-
-    private final Background follower;
+    private final Znodes znodes;
+    private final String root;
     /** The state at the last consistent response. Guarded by itself. */
     private final NavigableMap<String, Node> nodes = new TreeMap<>();
     /** The changes since that response. */
@@ -36,22 +37,50 @@ public final class Cache implements AutoCloseable {
 
     private Listener listener = (path, node) -> {};
     private volatile GroveException error;
+    /** The zxid as of which {@code nodes} is complete. */
+    private volatile long zxid;
+
+    private volatile CountDownLatch nextAdvance = new CountDownLatch(1);
 
     /** {@code depth} is the number of levels below the root, or 0 for all. */
     Cache(Znodes znodes, String root, int depth, Listener listener) throws InterruptedException {
         Objects.requireNonNull(listener, "listener");
         core = znodes.core;
-        request = WatchRequest.newBuilder()
+        this.znodes = znodes;
+        this.root = root;
+        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), ByteString.EMPTY, (after, heartbeatMs) -> WatchRequest.newBuilder()
                 .setPath(znodes.absolute(root))
                 .setRecursive(true)
                 .setInitialState(true)
                 .setMaxDepth(depth)
-                .setBookmarkIntervalMs(Subscription.HEARTBEAT_MS);
-        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), request::build);
+                .setStartCursor(after)
+                .setBookmarkIntervalMs(heartbeatMs)
+                .build());
         load(znodes.deadline());
         this.listener = listener;
-        follower = new Background(core.lifecycle);
-        follower.start("cache of " + root, this::follow, stream::close);
+        stream.follow("cache of " + root, () -> {}, this::accept, this::onRefusal);
+    }
+
+    /**
+     * Waits until the cache shows everything that its client has written or read so far, and the writes of the previous holders of
+     * its locks. That can take a second if the last of these was outside the subtree. Throws the cache's {@link #error}, if it has one.
+     */
+    public void sync() throws InterruptedException {
+        if (stream.isCalledByConsumer()) {
+            throw new IllegalStateException("the cache of " + root + " cannot advance while its listener runs; call sync from another thread");
+        }
+        Deadline deadline = znodes.deadline();
+        long wanted = core.requests.seenZxid(deadline);
+        while (true) {
+            var advanced = nextAdvance;
+            GroveException refusal = error;
+            if (zxid >= wanted) {
+                return;
+            } else if (stream.isClosed() || refusal != null) {
+                throw GroveException.of(stream.isClosed() ? Failure.CLOSED : refusal.failure);
+            }
+            advanced.await(deadline.slice(Deadline.TICK), TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Returns a cached znode. */
@@ -99,18 +128,13 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    private void follow() throws InterruptedException {
-        try {
-            accept(stream.next(follower.forever()));
-        } catch (GroveException e) {
-            if (!core.isTemporaryRefusal(e) && !follower.isStopped()) {
-                boolean isNew = error == null || error.code() != e.code();
-                error = e;
-                if (isNew) {
-                    Background.callListener(() -> listener.onError(e));
-                }
+    private void onRefusal(GroveException e) {
+        if (!core.isTemporaryRefusal(e)) {
+            boolean isNew = error == null || error.code() != e.code();
+            error = e;
+            if (isNew) {
+                Background.callListener(() -> listener.onError(e));
             }
-            throw e;
         }
     }
 
@@ -132,15 +156,14 @@ public final class Cache implements AutoCloseable {
                     path,
                     isDeleted ? Optional.empty() : Optional.of(new Node(path, event.getData(), event.getStat()))));
         }
-        request.setStartCursor(response.getCursor());
         if (response.getConsistent()) {
-            publish();
+            publish(response.getZxid());
         }
         return response.getConsistent();
     }
 
     @SuppressWarnings("ReferenceEquality") // Two changes of a path can be equal.
-    private void publish() {
+    private void publish(long asOf) {
         Map<String, Change> last = new HashMap<>();
         if (isReloading) {
             pending.forEach(change -> last.put(change.path(), change));
@@ -156,7 +179,15 @@ public final class Cache implements AutoCloseable {
         pending.clear();
         isReloading = false;
         error = null;
-        changes.forEach(change -> Background.callListener(() -> listener.onChange(change.path(), change.node())));
+        zxid = asOf;
+        var advanced = nextAdvance;
+        nextAdvance = new CountDownLatch(1);
+        advanced.countDown();
+        for (Change change : changes) {
+            if (!stream.isClosed()) {
+                Background.callListener(() -> listener.onChange(change.path(), change.node()));
+            }
+        }
     }
 
     /** Returns false if the cache already had this state. */
@@ -173,6 +204,6 @@ public final class Cache implements AutoCloseable {
     /** Stops following the subtree. The cached znodes remain readable. */
     @Override
     public void close() {
-        follower.stop();
+        stream.close();
     }
 }

@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * its calls, so that they are retried elsewhere. It never reconnects; {@link Failover} replaces it.
  */
 final class Connection {
+    /** A fixed window for each stream. To tune it, gRPC would follow every response with an HTTP/2 ping. */
+    static final int WINDOW_BYTES = 1 << 20;
+
     private static final int PING_TICKS = 3;
     private static final int SILENCE_TICKS = 5;
     /** The slowest upload that is not mistaken for a dead connection, in bytes per tick: 128 kbit/s. */
@@ -52,7 +55,7 @@ final class Connection {
         this.tick = tick;
         pingInterval = PING_TICKS * tick;
         pingedAt = System.nanoTime() - pingInterval;
-        channel = builder.channelFactory(() -> new ObservedSocket()).build();
+        channel = builder.flowControlWindow(WINDOW_BYTES).channelFactory(() -> new ObservedSocket()).build();
     }
 
     /** Reports every received byte, whereas gRPC shows only complete messages. */

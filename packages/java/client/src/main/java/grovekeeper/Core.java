@@ -20,6 +20,10 @@ final class Core {
     final ClientObserver observer;
 
     final ConnectionMonitor monitor;
+    final CallbackPool callbacks;
+    final Streams streams;
+    final AsyncCalls asyncCalls = new AsyncCalls(this);
+    final UpdateTurns updateTurns = new UpdateTurns();
     final Session session;
     final LockGuard guard = new LockGuard();
 
@@ -29,13 +33,15 @@ final class Core {
         chroot = settings.chroot();
         dialer = new Dialer(settings);
         lifecycle = dialer.lifecycle;
-        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials, this.observer), chroot);
+        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials, this.observer), chroot, asyncCalls);
         // A holder with a short timeout must leave a silent replica sooner.
         long tick = Math.max(
                 Deadline.TICK / 2,
                 Math.min(Deadline.TICK, settings.sessionTimeout().toNanos() / 30));
         queueing = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
         renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
+        callbacks = new CallbackPool(lifecycle);
+        streams = new Streams(lifecycle);
         monitor = new ConnectionMonitor(this);
         session = new Session(this, listener);
     }
@@ -82,6 +88,9 @@ final class Core {
                 List.of(session::close, () -> settleWrites(Deadline.forCleanup(Lifecycle.CLOSE_WAIT))), () -> {
                     session.report(SessionState.CLOSED);
                     monitor.report(ConnectionState.CLOSED);
+                    streams.close();
+                    asyncCalls.close();
+                    callbacks.close();
                     requests.calls.failover.close();
                     queueing.failover.close();
                     renewals.failover.close();

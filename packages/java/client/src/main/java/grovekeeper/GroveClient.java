@@ -137,7 +137,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         }
     }
 
-    /** Follows an election. {@code listener} receives the current leader and each change, on the observer's own thread. */
+    /** Follows an election. {@code listener} receives the current leader and each change, on a thread of the library. */
     public LeaderObserver observeLeader(String path, Consumer<Optional<Leader>> listener) throws InterruptedException {
         Objects.requireNonNull(listener, "listener");
         return new LeaderObserver(this, path).follow(path, listener);
@@ -174,6 +174,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
      */
     @Override
     public void close() {
+        core.asyncCalls.flush();
         core.close();
     }
 }

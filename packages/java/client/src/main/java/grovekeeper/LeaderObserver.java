@@ -1,40 +1,37 @@
 package grovekeeper;
 
+import com.google.protobuf.ByteString;
 import grove.v1.Recipe.FollowHoldersRequest;
 import grove.v1.Recipe.FollowHoldersResponse;
 import grove.v1.RecipeServiceGrpc;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Follows the leader of an election. It can skip a very short term, and keeps the last known leader during an outage. */
 public final class LeaderObserver implements AutoCloseable {
     private final Subscription<FollowHoldersRequest, FollowHoldersResponse> stream;
-    private final Background follower;
     private volatile Optional<Leader> leader;
 
     /** Reads the current leader. */
     LeaderObserver(Znodes znodes, String path) throws InterruptedException {
-
-        var request = FollowHoldersRequest.newBuilder()
+        stream = new Subscription<>(znodes, RecipeServiceGrpc.getFollowHoldersMethod(), ByteString.EMPTY, (unused, heartbeatMs) -> FollowHoldersRequest.newBuilder()
                 .setPath(znodes.absolute(path))
                 .setLimit(1)
-                .setHeartbeatIntervalMs(Subscription.HEARTBEAT_MS);
-        stream = new Subscription<>(znodes, RecipeServiceGrpc.getFollowHoldersMethod(), request::build);
-        follower = new Background(znodes.core.lifecycle);
+                .setHeartbeatIntervalMs(heartbeatMs)
+                .build());
         znodes.sync();
         leader = leaderOf(stream.open(znodes.deadline()));
     }
 
     LeaderObserver follow(String path, Consumer<Optional<Leader>> listener) {
-        var reported = new AtomicReference<Optional<Leader>>();
-        Lifecycle.Task step = () -> {
-            if (!leader.equals(reported.getAndSet(leader))) {
-                Background.callListener(() -> listener.accept(leader));
+        Consumer<FollowHoldersResponse> onResponse = response -> {
+            Optional<Leader> next = leaderOf(response);
+            if (!next.equals(leader)) {
+                leader = next;
+                listener.accept(next);
             }
-            leader = leaderOf(stream.next(follower.forever()));
         };
-        follower.start("observer of " + path, step, () -> {});
+        stream.follow("observer of " + path, () -> listener.accept(leader), onResponse, refusal -> {});
         return this;
     }
 
@@ -52,7 +49,6 @@ public final class LeaderObserver implements AutoCloseable {
     /** Stops following the election. */
     @Override
     public void close() {
-        follower.stop();
         stream.close();
     }
 }

@@ -26,6 +26,7 @@ final class Requests {
     /** Hold reports no zxid, so reads are linearizable until one that started after the last change of a lock has ended. */
     private final AtomicLong lockChanges = new AtomicLong();
 
+    private final AsyncCalls asyncCalls;
     private final AtomicLong lockChangesSeen = new AtomicLong();
     /** One for each write whose caller has given up, and which could still take effect. */
     private final Set<Settlement> abandoned = ConcurrentHashMap.newKeySet();
@@ -38,7 +39,8 @@ final class Requests {
         void send(Deadline deadline) throws InterruptedException;
     }
 
-    Requests(Calls calls, Chroot chroot) {
+    Requests(Calls calls, Chroot chroot, AsyncCalls asyncCalls) {
+        this.asyncCalls = asyncCalls;
         this.chroot = chroot;
         this.calls = calls;
     }
@@ -65,6 +67,16 @@ final class Requests {
             var request = SyncRequest.newBuilder().setPath("/").build();
             var answer = via.send(CoordinationServiceGrpc.getSyncMethod(), request, deadline);
             observeRecent(answer.response(), answer.rpc().sent);
+        }
+        return highestZxid.get();
+    }
+
+    /** Returns a zxid that includes everything that the client has written or seen, also by acquiring a lock. */
+    long seenZxid(Deadline deadline) throws InterruptedException {
+        settleAbandonedWrites(deadline);
+        if (lockChanges.get() > lockChangesSeen.get()) {
+            var request = SyncRequest.newBuilder().setPath("/").build();
+            read(CoordinationServiceGrpc.getSyncMethod(), request, CallOptions.getDefaultInstance(), deadline);
         }
         return highestZxid.get();
     }
@@ -160,6 +172,7 @@ final class Requests {
 
     /** Makes the outcome of each abandoned write final, so that it cannot overtake a later call. */
     void settleAbandonedWrites(Deadline deadline) throws InterruptedException {
+        asyncCalls.awaitGivenUp(deadline);
         for (var settlements = abandoned.iterator(); settlements.hasNext(); settlements.remove()) {
             try {
                 settlements.next().send(deadline);

@@ -7,6 +7,7 @@ import grovekeeper.GroveException.Code;
 import io.grpc.*;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,21 +17,21 @@ import java.util.function.Consumer;
 final class Rpc<R> extends ClientCall.Listener<R> {
     final Connection connection;
     final Moment sent = Moment.now();
+    /** Completes with the reason for the end of a stream. */
+    final CompletableFuture<Failure> ended = new CompletableFuture<>();
+    /** Receives the responses of a stream after the first, on the event loop. */
+    volatile Consumer<R> onResponse;
 
     private final ClientCall<?, R> call;
     private final boolean isStream;
     private final Consumer<Failure> onEnd;
-    /** The responses, and an empty element after a failure. */
+    /** The first response, or an empty element after a failure. */
     private final BlockingQueue<Optional<R>> responses = new LinkedBlockingQueue<>();
 
     private final AtomicBoolean isCancelled = new AtomicBoolean();
     private int unansweredBytes;
     private R result;
     private volatile Failure failure;
-    /** The nanoseconds for which the next response has been awaited on an uncongested link. */
-    private long waited;
-
-    private long checkedAt = System.nanoTime();
 
     /** Starts the call. {@code authorization} is a header or null. {@code onEnd} receives null after a success. */
     <Q extends Message> Rpc(
@@ -51,9 +52,10 @@ final class Rpc<R> extends ClientCall.Listener<R> {
             call = started;
             unlessClosed(() -> {
                 started.start(this, connection.dialer.headers(authorization));
-                started.request(1);
                 started.sendMessage(request);
                 started.halfClose();
+                // Any earlier, this would wake the event loop before there is anything to send.
+                started.request(1);
             });
         } finally {
             Context.ROOT.detach(previous);
@@ -63,9 +65,12 @@ final class Rpc<R> extends ClientCall.Listener<R> {
     @Override
     public void onMessage(R response) {
         onAnswered();
-        result = response;
-        if (isStream) {
+        if (!isStream) {
+            result = response;
+        } else if (onResponse == null) {
             responses.add(Optional.of(response));
+        } else {
+            onResponse.accept(response);
         }
     }
 
@@ -80,6 +85,7 @@ final class Rpc<R> extends ClientCall.Listener<R> {
         }
         responses.add(failure == null ? Optional.of(result) : Optional.empty());
         onEnd.accept(failure);
+        ended.complete(failure);
     }
 
     private void onAnswered() {
@@ -88,13 +94,16 @@ final class Rpc<R> extends ClientCall.Listener<R> {
     }
 
     /**
-     * Returns the next response, and pings the replica while it is late. Gives up after {@code limit} nanoseconds even if
+     * Returns the first response, and pings the replica while it is late. Gives up after {@code limit} nanoseconds even if
      * the pings are answered, because a proxy can route the calls of one connection to different replicas.
      */
     R next(Deadline deadline, long limit) throws InterruptedException {
-        Optional<R> response = responses.poll(0, NANOSECONDS);
+        // The time for which the response has been awaited on an uncongested link.
+        long waited = 0;
+        long checkedAt = System.nanoTime();
+        Optional<R> response = responses.poll();
         while (response == null) {
-            // Neither a pause of the JVM nor the time between a consumer's calls counts in full.
+            // A pause of the JVM does not count in full.
             long elapsed = Math.min(System.nanoTime() - checkedAt, 2 * connection.pingInterval);
             checkedAt = System.nanoTime();
             if (connection.isCongested()) {
@@ -112,13 +121,11 @@ final class Rpc<R> extends ClientCall.Listener<R> {
             long untilPing = waited < connection.pingInterval ? connection.pingInterval - waited : connection.ping();
             response = responses.poll(deadline.slice(untilPing), NANOSECONDS);
         }
-        waited = 0;
-        checkedAt = System.nanoTime();
-        if (isStream && response.isPresent()) {
-            // Reading one message ahead leaves the backlog of a slow consumer with the replica.
-            unlessClosed(() -> call.request(1));
-        }
         return response.orElseThrow(() -> GroveException.of(failure));
+    }
+
+    void requestNext() {
+        unlessClosed(() -> call.request(1));
     }
 
     void cancel() {

@@ -1,32 +1,75 @@
 package grovekeeper;
 
+import static grovekeeper.Lifecycle.LOG;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import grove.v1.Coordination.CallOptions;
+import grove.v1.Coordination.WatchResponse;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
-import java.util.concurrent.Future;
-import java.util.function.Supplier;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.locks.Condition;
+import java.util.function.Consumer;
 
-/** A server stream that outlasts its connections. One thread at a time reads it, and any thread may close it. */
+/**
+ * A server stream that outlasts its connections, and has no thread. Either one thread at a time reads it, or it calls a
+ * consumer. Any thread may close it. The lock of {@link Streams} guards its fields.
+ */
 final class Subscription<Q extends Message, R extends Message> {
-    /** A healthy stream is never silent for longer, so silence shows a faulty replica. */
-    static final int HEARTBEAT_MS = 500;
+    /** A larger backlog stays with the replica, except for what fits into the stream's window. */
+    private static final int READ_AHEAD_BYTES = 256 << 10;
+
+    private static final int RESPONSE_OVERHEAD_BYTES = 100;
+
+    interface Request<Q> {
+        Q after(ByteString cursor, int heartbeatMs);
+    }
+
+    /** Includes the window while the stream is paused. */
+    long unreadBytes;
+    /** The {@code nanoTime} at which the reader has last asked for a response. */
+    long readAt = System.nanoTime();
 
     private final Core core;
+    private final Streams streams;
+    private final Condition changed;
     private final MethodDescriptor<Q, R> method;
-    private final Supplier<Q> request;
+    private final Request<Q> request;
     private final CallOptions options;
-    private volatile Rpc<R> rpc;
-    private volatile boolean isClosed;
-    /** A stream is reopened on a worker thread, so that a reader with a short timeout makes progress too. */
-    private Future<R> reopening;
+    private final Deque<R> unread = new ArrayDeque<>();
 
-    /** {@code request} is called for each new stream, and resumes after the last response. */
-    Subscription(Znodes znodes, MethodDescriptor<Q, R> method, Supplier<Q> request) {
+    private ByteString receivedCursor;
+    private ByteString readCursor;
+    /** Null while the stream opens or is suspended. */
+    private Rpc<R> rpc;
+    /** True if the stream opens again only after the reader has asked for more. */
+    private boolean isSuspended;
+    /** The cause of the suspension, which the reader gets after the unread responses. */
+    private Failure refusal;
+
+    private boolean isPaused;
+    private int heartbeatMs;
+    /** The nanoseconds for which the next response has been awaited on an uncongested link. */
+    private long silence;
+
+    private Runnable delivery;
+    private boolean isDelivering;
+    private Thread deliverer;
+    private String loggedError;
+    private volatile boolean isClosed;
+
+    Subscription(Znodes znodes, MethodDescriptor<Q, R> method, ByteString cursor, Request<Q> request) {
         core = znodes.core;
+        streams = core.streams;
+        changed = streams.lock.newCondition();
         options = znodes.readOptions;
         this.method = method;
         this.request = request;
+        receivedCursor = cursor;
+        readCursor = cursor;
     }
 
     boolean isClosed() {
@@ -35,50 +78,282 @@ final class Subscription<Q extends Message, R extends Message> {
 
     /** Returns the first response. */
     R open(Deadline deadline) throws InterruptedException {
-        var answer = core.requests.read(method, request.get(), options, deadline);
-        rpc = answer.rpc();
-        if (isClosed) {
-            rpc.cancel();
+        try {
+            connect(deadline);
+            return next(deadline);
+        } catch (InterruptedException | RuntimeException e) {
+            close();
+            throw e;
         }
-        return answer.response();
+    }
+
+    private void connect(Deadline deadline) throws InterruptedException {
+        ByteString cursor;
+        Q message;
+        streams.lock.lock();
+        try {
+            if (isClosed()) {
+                throw GroveException.of(Failure.CLOSED);
+            }
+            heartbeatMs = streams.add(this);
+            cursor = receivedCursor;
+            message = request.after(cursor, heartbeatMs);
+        } finally {
+            streams.lock.unlock();
+        }
+        var answer = core.requests.read(method, message, options, deadline);
+        Rpc<R> opened = answer.rpc();
+        streams.locked(() -> {
+            if (isClosed || !cursor.equals(receivedCursor)) {
+                // The unread responses were dropped meanwhile, so this stream would skip them.
+                opened.cancel();
+                suspendFor(null);
+                return;
+            }
+            rpc = opened;
+            opened.onResponse = response -> streams.locked(() -> onResponse(opened, response));
+            onResponse(opened, answer.response());
+            opened.ended.thenAccept(failure -> streams.locked(() -> onEnd(opened, failure)));
+        });
+    }
+
+    private void reopen(long delay) {
+        isSuspended = false;
+        streams.reopen(delay, () -> {
+            try {
+                connect(new Deadline(Deadline.NEVER, false, this::isClosed));
+            } catch (GroveException e) {
+                streams.locked(() -> suspendFor(e.failure));
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException | Error e) {
+                LOG.error("A stream could not be opened", e);
+                streams.locked(() -> suspendFor(Failure.of(Code.OTHER, "", e.toString())));
+            }
+        });
+    }
+
+    private void onResponse(Rpc<R> from, R response) {
+        if (from != rpc) {
+            return;
+        }
+        silence = 0;
+        streams.heardAt = System.nanoTime();
+        if (isBookmark(response) && isBookmark(unread.peekLast())) {
+            charge(-sizeOf(unread.removeLast()));
+        }
+        unread.add(response);
+        receivedCursor = cursorOf(response);
+        charge(sizeOf(response));
+        if (unreadBytes < READ_AHEAD_BYTES) {
+            from.requestNext();
+        } else {
+            setPaused(true);
+        }
+        wakeReader();
+        streams.limitMemory();
+    }
+
+    private void onEnd(Rpc<R> from, Failure failure) {
+        if (from != rpc) {
+            return;
+        }
+        rpc = null;
+        setPaused(false);
+        core.requests.calls.abort(from, failure);
+        // A stream ends when its token expires, and a new stream has a new token.
+        if (failure.isRetryable() || failure.code() == Code.AUTHFAILED) {
+            reopen(0);
+        } else {
+            suspendFor(failure);
+        }
+    }
+
+    /** Pings the replica while a response is late. Gives up even if pings are answered, because a proxy may route them elsewhere. */
+    void checkSilence(long elapsed) {
+        if (rpc == null || isPaused) {
+            return;
+        }
+        Connection connection = rpc.connection;
+        silence += connection.isCongested() ? 0 : elapsed;
+        long heartbeat = MILLISECONDS.toNanos(heartbeatMs);
+        if (silence >= heartbeat + Calls.ATTEMPT_LIMIT * 3 / 4) {
+            onEnd(rpc, Failure.of(Code.OPERATIONTIMEOUT, "", "the replica answers pings, but not this stream"));
+        } else if (silence > heartbeat + Deadline.TICK || System.nanoTime() - streams.heardAt > connection.pingInterval) {
+            connection.ping();
+        }
+    }
+
+    /** Drops the unread responses, which the cluster sends again on demand. */
+    void suspend() {
+        receivedCursor = readCursor;
+        if (drop()) {
+            suspendFor(null);
+        }
+    }
+
+    /** Returns true if a stream was open. */
+    private boolean drop() {
+        Rpc<R> open = rpc;
+        rpc = null;
+        isPaused = false;
+        unread.clear();
+        charge(-unreadBytes);
+        if (open != null) {
+            open.cancel();
+        }
+        return open != null;
+    }
+
+    private void suspendFor(Failure cause) {
+        isSuspended = true;
+        refusal = cause;
+        wakeReader();
     }
 
     /** Returns the next response. After a refusal, it tries again a second later. */
     R next(Deadline deadline) throws InterruptedException {
-        while (true) {
-            boolean wasReopening = reopening != null;
-            try {
-                R response = wasReopening ? deadline.await(reopening) : rpc.next(deadline, Calls.ATTEMPT_LIMIT);
-                reopening = null;
-                core.requests.observe(response);
-                return response;
-            } catch (GroveException e) {
-                if (e.code() == Code.TIMEOUT || e.code() == Code.CLOSED) {
-                    throw e;
-                }
-                // A stream ends when its token expires, and a new stream has a new token.
-                boolean isRoutine = !wasReopening && (e.failure.isRetryable() || e.code() == Code.AUTHFAILED);
-                if (!wasReopening) {
-                    core.requests.calls.abort(rpc, e.failure);
-                }
-                reopen(isRoutine ? 0 : Background.RETRY_INTERVAL);
-                if (!isRoutine) {
-                    throw e;
-                }
+        streams.lock.lock();
+        try {
+            R response = poll();
+            while (response == null) {
+                changed.awaitNanos(deadline.slice(Deadline.TICK));
+                response = poll();
             }
+            return response;
+        } finally {
+            streams.lock.unlock();
         }
     }
 
-    private void reopen(long delay) {
-        reopening = core.lifecycle.workers.submit(() -> {
-            var deadline = new Deadline(Deadline.NEVER, false, this::isClosed);
-            deadline.sleep(delay);
-            return open(deadline);
+    /** Returns null if no response has arrived. */
+    private R poll() {
+        if (isClosed()) {
+            throw GroveException.of(Failure.CLOSED);
+        }
+        readAt = System.nanoTime();
+        R response = unread.poll();
+        if (response != null) {
+            charge(-sizeOf(response));
+            readCursor = cursorOf(response);
+            core.requests.observe(response);
+            if (isPaused && unread.isEmpty()) {
+                setPaused(false);
+                rpc.requestNext();
+            }
+        } else if (isSuspended) {
+            reopen(refusal == null ? 0 : Background.RETRY_INTERVAL);
+            if (refusal != null) {
+                throw GroveException.of(refusal);
+            }
+        }
+        return response;
+    }
+
+    /** Calls {@code first}, and then passes on the responses and refusals, one at a time, on the threads for callbacks. */
+    void follow(String name, Runnable first, Consumer<R> onResponse, Consumer<GroveException> onRefusal) {
+        Runnable step = () -> {
+            R response;
+            streams.lock.lock();
+            try {
+                response = poll();
+            } finally {
+                streams.lock.unlock();
+            }
+            if (response != null) {
+                loggedError = null;
+                onResponse.accept(response);
+            }
+        };
+        streams.locked(() -> {
+            delivery = () -> {
+                try {
+                    step.run();
+                } catch (GroveException e) {
+                    if (!isClosed()) {
+                        if (!e.getMessage().equals(loggedError)) {
+                            LOG.warn("The {} has failed, and is retried every second: {}", name, e.getMessage());
+                        }
+                        loggedError = e.getMessage();
+                        onRefusal.accept(e);
+                    }
+                }
+            };
+            isDelivering = core.callbacks.offer(() -> deliver(first));
         });
     }
 
-    void close() {
+    private void wakeReader() {
+        changed.signalAll();
+        if (delivery != null && !isDelivering && !isClosed() && (isSuspended || !unread.isEmpty())) {
+            isDelivering = core.callbacks.offer(() -> deliver(delivery));
+        }
+    }
+
+    private void deliver(Runnable task) {
+        streams.locked(() -> deliverer = Thread.currentThread());
+        if (!isClosed()) {
+            Background.callListener(task);
+        }
+        streams.locked(() -> {
+            deliverer = null;
+            isDelivering = false;
+            wakeReader();
+        });
+    }
+
+    boolean isCalledByConsumer() {
+        streams.lock.lock();
+        try {
+            return Thread.currentThread().equals(deliverer);
+        } finally {
+            streams.lock.unlock();
+        }
+    }
+
+    private void setPaused(boolean paused) {
+        charge(paused == isPaused ? 0 : paused ? Connection.WINDOW_BYTES : -Connection.WINDOW_BYTES);
+        isPaused = paused;
+    }
+
+    private void charge(long bytes) {
+        unreadBytes += bytes;
+        streams.unreadBytes += bytes;
+    }
+
+    private static long sizeOf(Message response) {
+        return response.getSerializedSize() + (long) RESPONSE_OVERHEAD_BYTES;
+    }
+
+    private static boolean isBookmark(Message response) {
+        return response instanceof WatchResponse watch && watch.getEventsCount() + watch.getClearPrefixesCount() == 0;
+    }
+
+    private static ByteString cursorOf(Message response) {
+        return response instanceof WatchResponse watch ? watch.getCursor() : ByteString.EMPTY;
+    }
+
+    /** Ends the stream, and interrupts the consumer. */
+    void stop() {
         isClosed = true;
-        rpc.cancel();
+        drop();
+        streams.remove(this);
+        changed.signalAll();
+        if (deliverer != null && !isCalledByConsumer()) {
+            deliverer.interrupt();
+        }
+    }
+
+    /** Also waits for a consumer that runs on another thread. */
+    void close() {
+        streams.locked(() -> {
+            stop();
+            Lifecycle.despiteInterrupt(() -> {
+                long left = Lifecycle.CLOSE_WAIT.toNanos();
+                while (left > 0 && deliverer != null && !isCalledByConsumer()) {
+                    left = changed.awaitNanos(left);
+                }
+            });
+        });
     }
 }

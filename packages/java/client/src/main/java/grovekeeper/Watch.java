@@ -9,7 +9,7 @@ import java.util.*;
 
 /**
  * Reports each change of a znode or subtree once, in order, through any outage. One thread at a time may read it, and any
- * thread may close it. It has no thread of its own, and unread events stay in the cluster.
+ * thread may close it. It has no thread of its own, and a large backlog of events stays in the cluster.
  */
 public final class Watch implements AutoCloseable {
     /** The kinds of change. A recursive watch does not report {@code CHILDREN}. */
@@ -29,18 +29,19 @@ public final class Watch implements AutoCloseable {
     private final Core core;
     private final Subscription<WatchRequest, WatchResponse> stream;
     private final Queue<WatchEvent> unread = new ArrayDeque<>();
-    /** Its cursor is that of the last response. */
-    private final WatchRequest.Builder request;
+    private final String root;
 
     Watch(Znodes znodes, String path, boolean recursive, String cursor, Deadline deadline) throws InterruptedException {
         core = znodes.core;
-        request = WatchRequest.newBuilder()
-                .setPath(znodes.absolute(path))
+        root = znodes.absolute(path);
+        ByteString start = ByteString.copyFrom(Base64.getDecoder().decode(cursor));
+        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), start, (after, heartbeatMs) -> WatchRequest.newBuilder()
+                .setPath(root)
                 .setRecursive(recursive)
                 .setWithData(true)
-                .setStartCursor(ByteString.copyFrom(Base64.getDecoder().decode(cursor)))
-                .setBookmarkIntervalMs(Subscription.HEARTBEAT_MS);
-        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), request::build);
+                .setStartCursor(after)
+                .setBookmarkIntervalMs(heartbeatMs)
+                .build());
         accept(stream.open(deadline));
     }
 
@@ -64,7 +65,7 @@ public final class Watch implements AutoCloseable {
                 } else if (!core.isTemporaryRefusal(e)) {
                     throw e;
                 }
-                Lifecycle.LOG.warn("The watch of {} is retried in a second: {}", request.getPath(), e.getMessage());
+                Lifecycle.LOG.warn("The watch of {} is retried in a second: {}", root, e.getMessage());
             }
         }
         if (stream.isClosed()) {
@@ -81,7 +82,6 @@ public final class Watch implements AutoCloseable {
 
     private void accept(WatchResponse response) {
         unread.addAll(response.getEventsList());
-        request.setStartCursor(response.getCursor());
     }
 
     static String format(ByteString cursor) {

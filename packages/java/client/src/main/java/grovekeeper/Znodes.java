@@ -9,6 +9,7 @@ import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,7 +37,15 @@ public sealed class Znodes permits GroveClient {
     /** Null for the retry timeout. */
     private final Duration timeout;
 
+    /** Null unless this view runs one asynchronous call. */
+    private final AsyncCalls.Call<?> call;
+
     Znodes(Core core, CallOptions readOptions, Duration timeout) {
+        this(core, readOptions, timeout, null);
+    }
+
+    private Znodes(Core core, CallOptions readOptions, Duration timeout, AsyncCalls.Call<?> call) {
+        this.call = call;
         this.core = core;
         this.readOptions = readOptions;
         this.timeout = timeout;
@@ -60,6 +69,20 @@ public sealed class Znodes permits GroveClient {
     /** Returns a view whose reads see at least the write with this zxid. */
     public Znodes atLeast(long zxid) {
         return new Znodes(core, readOptions.toBuilder().setMinZxid(zxid).build(), timeout);
+    }
+
+    /** Returns a view whose calls return futures. It keeps this view's time limit and consistency. */
+    public AsyncZnodes async() {
+        return new AsyncZnodes(this, true);
+    }
+
+    Znodes within(AsyncCalls.Call<?> call) {
+        return new Znodes(core, readOptions, timeout, call);
+    }
+
+    /** Returns the counter at {@code path}, which is created with its parents on first use. */
+    public Counter counter(String path) {
+        return new Counter(this, Objects.requireNonNull(path, "path"));
     }
 
     /** Returns a znode, or throws {@link GroveException.NoNode}. */
@@ -169,16 +192,24 @@ public sealed class Znodes permits GroveClient {
                 .getStat());
     }
 
-    /** Atomically replaces a znode's data. {@code change} gets null for a missing znode, must not return null, and may run again. */
-    public Node update(String path, UnaryOperator<byte[]> change) throws InterruptedException {
-        try (var write = core.guard.beginWrite(path)) {
-            return update(path, change, write);
+    /**
+     * Atomically replaces a znode's data. {@code change} gets null for a missing znode, must not return null, and runs again
+     * after a conflict. The options are those of {@link #put}.
+     */
+    public Node update(String path, UnaryOperator<byte[]> change, CreateOption... options) throws InterruptedException {
+        Deadline deadline = deadline();
+        try (var write = beginWrite(path);
+                var turn = core.updateTurns.of(path)) {
+            turn.await(deadline);
+            return compareUntilSet(path, change, options, write, deadline);
         }
     }
 
-    private Node update(String path, UnaryOperator<byte[]> change, LockGuard.Write write) throws InterruptedException {
-        Deadline deadline = deadline();
-        while (true) {
+    private Node compareUntilSet(
+            String path, UnaryOperator<byte[]> change, CreateOption[] options, LockGuard.Write write, Deadline deadline)
+            throws InterruptedException {
+        for (int conflicts = 0; ; conflicts++) {
+            long began = System.nanoTime();
             Node old;
             try {
                 var response = read(
@@ -189,13 +220,16 @@ public sealed class Znodes permits GroveClient {
             } catch (GroveException.NoNode e) {
                 old = null;
             }
-            var request = putRequest(path, change.apply(old == null ? null : old.data()))
+            var request = putRequest(path, change.apply(old == null ? null : old.data()), options)
                     .setExpectedMzxid(old == null ? ABSENT : old.stat().mzxid());
             try {
                 var response = send(getPutMethod(), request.build(), path, NO_OPTIONS, write, deadline);
                 return new Node(path, request.getData(), response.getStat());
             } catch (GroveException.BadVersion conflict) {
                 // The next read sees the conflicting write, because the error has reported its zxid.
+                // A random pause of some round trips keeps several clients from conflicting again.
+                long pause = Math.min(Deadline.TICK, (System.nanoTime() - began) << Math.min(conflicts + 1, 6));
+                deadline.sleep(ThreadLocalRandom.current().nextLong(pause + 1));
             }
         }
     }
@@ -313,7 +347,14 @@ public sealed class Znodes permits GroveClient {
         return new Cache(this, path, 0, listener);
     }
 
+    private LockGuard.Write beginWrite(String path) {
+        return call == null ? core.guard.beginWrite(path) : call.write;
+    }
+
     Deadline deadline() {
+        if (call != null) {
+            return call.deadline(timeout);
+        }
         return new Deadline(
                 timeout == null ? core.settings.retryTimeout() : timeout, timeout == null, core.lifecycle::isClosed);
     }
@@ -352,7 +393,7 @@ public sealed class Znodes permits GroveClient {
     private <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, boolean needsSession) throws InterruptedException {
         Deadline deadline = deadline();
-        try (var write = core.guard.beginWrite(path)) {
+        try (var write = beginWrite(path)) {
             CallOptions session = needsSession ? core.session.options(deadline) : NO_OPTIONS;
             return send(method, request, path, session, write, deadline);
         }

@@ -46,6 +46,12 @@ final class Relay implements AutoCloseable {
         isSilent = true;
     }
 
+    /** Ends {@link #silence}. The current connections have lost data, so they are closed. */
+    void resume() throws IOException {
+        isSilent = false;
+        disconnect();
+    }
+
     void disconnect() throws IOException {
         for (Socket socket : sockets) {
             socket.close();
