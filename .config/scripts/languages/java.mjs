@@ -1,6 +1,6 @@
 /** The checks for Java code. */
 import { spawnSync } from 'node:child_process';
-import { globSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 
@@ -34,8 +34,12 @@ export function missingTool() {
 /** @returns {import('./main.mjs').Step[]} */
 export function checks() {
   // Maven reports warnings only for the files that it recompiles.
-  const outputs = globSync(['packages/java/{*,examples/*}/target/lint', `${driver}/target/lint`], { cwd: repositoryRoot });
-  for (const output of outputs) rmSync(join(repositoryRoot, output), { recursive: true });
+  const modules = ['packages/java', 'packages/java/examples'].flatMap((parent) =>
+    readdirSync(join(repositoryRoot, parent), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => join(parent, name)),
+  );
+  for (const module of [...modules, driver]) rmSync(join(repositoryRoot, module, 'target', 'lint'), { recursive: true, force: true });
   return [spotless('check'), maven('-Plint', 'test-compile')];
 }
 

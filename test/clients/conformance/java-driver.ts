@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
@@ -8,7 +8,9 @@ import { runBuildCommand } from '../build-cache';
 const DRIVER = 'test/clients/conformance/java';
 const INPUTS = [
   // Maven reads the POM of every module, also of those that it does not build.
-  ...globSync('packages/java/*/pom.xml', { cwd: repositoryRoot }),
+  ...readdirSync(join(repositoryRoot, 'packages', 'java'))
+    .map((name) => `packages/java/${name}/pom.xml`)
+    .filter((file) => existsSync(join(repositoryRoot, file))),
   ...['pom.xml', 'LICENSE', 'client/src/main'].map((path) => `packages/java/${path}`),
   ...['coordination', 'recipe'].map((name) => `proto/grove/v1/${name}.proto`),
   ...['pom.xml', 'src'].map((path) => `${DRIVER}/${path}`),
