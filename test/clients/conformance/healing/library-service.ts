@@ -1,5 +1,4 @@
 import { until } from '../../../cluster/until';
-import { appliesTo, needing, type Needs } from '../capabilities';
 import { Driver, type Client, type Lock } from '../driver';
 import type { DriverProgram } from '../driver-programs';
 import { childCount } from '../scenario';
@@ -19,7 +18,7 @@ interface Opening {
   readonly path: string;
 }
 
-type Opener = ((opening: Opening) => Promise<Check>) & Needs;
+type Opener = (opening: Opening) => Promise<Check>;
 
 /** Rejects if the request fails, or has no response in time. */
 async function answered<T>(request: Promise<T>): Promise<T> {
@@ -40,7 +39,7 @@ async function repeatedWait(begin: () => Promise<() => Promise<void>>): Promise<
 }
 
 /** Each entry opens an object, and returns its check. */
-const libraryObjects: Readonly<Record<string, Opener>> = {
+export const libraryObjects: Readonly<Record<string, Opener>> = {
   'the client': async ({ connect, path }) => {
     const client = await connect();
     return async () => {
@@ -174,7 +173,7 @@ const libraryObjects: Readonly<Record<string, Opener>> = {
       };
     }),
 
-  'a barrier': needing('barriers', ({ stage, client, path }) =>
+  'a barrier': ({ stage, client, path }) =>
     repeatedWait(async () => {
       await stage.admin.create(`${path}/barrier`, null);
       const waiting = client.call('barrierWait', { path: `${path}/barrier` });
@@ -184,20 +183,14 @@ const libraryObjects: Readonly<Record<string, Opener>> = {
         await answered(waiting);
       };
     }),
-  ),
 };
-
-/** Returns the entries of `libraryObjects` that a client has. */
-export function objectsOf(program: DriverProgram): [string, Opener][] {
-  return Object.entries(libraryObjects).filter(([, open]) => appliesTo(program, open));
-}
 
 /** Starts a driver, and opens every object in it. */
 export async function startLibraryService(stage: Stage, program: DriverProgram, { environment }: Account, root: string): Promise<Service> {
   const driver = new Driver({ ...program, env: { ...program.env, ...environment } }, [], PENDING_MS_MAX);
   const connect = (): Promise<Client> => driver.connect({ endpoints: [], states: true, sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const client = await connect();
-  const opened = objectsOf(program).map(async ([name, open], index) => {
+  const opened = Object.entries(libraryObjects).map(async ([name, open], index) => {
     const path = `${root}/${index}`;
     await client.call('create', { path, data: '', parents: true });
     await stage.admin.sync();

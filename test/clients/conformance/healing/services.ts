@@ -1,6 +1,6 @@
 import { driverPrograms } from '../driver-programs';
 import { commandObjects, startCommandService } from './command-service';
-import { objectsOf, startLibraryService } from './library-service';
+import { libraryObjects, startLibraryService } from './library-service';
 import type { Service } from './service';
 import type { Account, Stage } from './stage';
 
@@ -14,7 +14,7 @@ export interface ServiceKind {
 export function serviceKinds(detectsRaces = true): ServiceKind[] {
   const libraries = driverPrograms(detectsRaces).map((program): ServiceKind => ({
     name: program.name,
-    objects: objectsOf(program).map(([name]) => name),
+    objects: Object.keys(libraryObjects),
     start: (stage, account, root) => startLibraryService(stage, program, account, root),
   }));
   const commands = { name: 'commands', objects: Object.keys(commandObjects), start: startCommandService };

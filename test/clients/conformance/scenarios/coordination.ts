@@ -1,5 +1,4 @@
 import { pause } from '../../../cluster/until';
-import { needing } from '../capabilities';
 import { childCount, eventually, failure, type Scenarios } from '../scenario';
 
 /** How long a request is observed in order to conclude that it waits. */
@@ -31,7 +30,7 @@ export const coordinationScenarios: Scenarios = {
     await (await waiting).ask('release');
   },
 
-  'a barrier blocks its waiters until it is removed': needing('barriers', async ({ client, driver, root }) => {
+  'a barrier blocks its waiters until it is removed': async ({ client, driver, root }) => {
     const path = `${root}/a/barrier`;
     await client.call('barrierWait', { path });
     await client.call('barrierCreate', { path });
@@ -41,9 +40,9 @@ export const coordinationScenarios: Scenarios = {
     expect(driver.isPending(waiting)).toBe(true);
     await client.call('barrierRemove', { path });
     await waiting;
-  }),
+  },
 
-  'a double barrier starts a complete group, and ends after its members have left or crashed': needing('barriers', async (context) => {
+  'a double barrier starts a complete group, and ends after its members have left or crashed': async (context) => {
     const { client, connect, driver, root: path } = context;
     const other = await connect();
     await failure(other.open('doubleBarrier', { path, count: 2, timeoutMs: WAITING_MS }), 'TIMEOUT');
@@ -57,7 +56,7 @@ export const coordinationScenarios: Scenarios = {
     expect(driver.isPending(leaving)).toBe(true);
     await other.call('close', {});
     await leaving;
-  }),
+  },
 
   'a leader campaigns again after a loss, and an observer follows it': async ({ admin, client, root: path }) => {
     const observer = await client.open('observeLeader', { path });
@@ -77,12 +76,12 @@ export const coordinationScenarios: Scenarios = {
     await observer.ask('stop');
   },
 
-  'all clients share a double barrier': needing('barriers', async ({ admin, client, names, sharedRoot: path }) => {
+  'all clients share a double barrier': async ({ admin, client, names, sharedRoot: path }) => {
     await client.call('put', { path: `${path}/barrier`, data: '' });
     const member = await client.open('doubleBarrier', { path: `${path}/barrier`, count: names.length });
     await member.ask('release');
     expect(await childCount(admin, `${path}/barrier`)).toBe(0);
-  }),
+  },
 
   'all clients share a queue': async ({ client, driver, names, together, sharedRoot }) => {
     const path = `${sharedRoot}/queue`;

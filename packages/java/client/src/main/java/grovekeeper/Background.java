@@ -2,8 +2,7 @@ package grovekeeper;
 
 import static grovekeeper.Lifecycle.LOG;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Repeats a task on its own thread until it is stopped. After a failure, it logs the cause and waits for a second. */
@@ -11,9 +10,11 @@ final class Background {
     static final long RETRY_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
     private final Lifecycle lifecycle;
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile Future<?> future;
-    private volatile Thread thread;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** The pool's thread while it runs the task. Guarded by this, so that an interrupt never reaches its next work. */
+    private Thread thread;
+
+    private volatile boolean isStarted;
     private volatile boolean isStopped;
 
     Background(Lifecycle lifecycle) {
@@ -31,15 +32,26 @@ final class Background {
 
     /** Starts the thread. It runs {@code cleanup} before it ends. */
     void start(String name, Lifecycle.Task task, Runnable cleanup) {
-        future = lifecycle.workers.submit(() -> {
-            thread = Thread.currentThread();
+        isStarted = true;
+        lifecycle.workers.execute(() -> {
+            setThread(Thread.currentThread());
             try {
                 repeat(name, task);
             } finally {
-                cleanup.run();
-                ended.countDown();
+                callLogged("The cleanup of the " + name, cleanup);
+                setThread(null);
+                ended.complete(null);
             }
         });
+    }
+
+    private synchronized void setThread(Thread current) {
+        thread = current;
+    }
+
+    /** Returns true if the caller is the task, or a listener that the task has called. */
+    synchronized boolean isCaller() {
+        return Thread.currentThread().equals(thread);
     }
 
     private void repeat(String name, Lifecycle.Task task) {
@@ -53,8 +65,9 @@ final class Background {
                 reported = null;
             } catch (InterruptedException e) {
                 LOG.debug("The {} was interrupted", name);
-            } catch (RuntimeException e) {
-                if (!isStopped() && !e.toString().equals(reported)) {
+            } catch (Throwable e) {
+                boolean isClosing = isStopped() && e instanceof RuntimeException;
+                if (!isClosing && !e.toString().equals(reported)) {
                     LOG.warn("The {} has failed, and is retried every second", name, e);
                 }
                 reported = e.toString();
@@ -62,30 +75,34 @@ final class Background {
         }
     }
 
-    /** Interrupts the task, and waits for the cleanup. */
+    /** Interrupts the task, and waits for the cleanup, unless the caller is the task. */
     void stop() {
-        if (interrupt()) {
-            Lifecycle.despiteInterrupt(() -> ended.await(Lifecycle.CLOSE_WAIT.toSeconds(), TimeUnit.SECONDS));
+        interrupt();
+        if (isStarted && !isCaller() && !lifecycle.isClosed()) {
+            Lifecycle.awaitUninterruptibly(ended, Moment.now().plusMillis(Lifecycle.CLOSE_WAIT.toMillis()));
         }
     }
 
-    /** Interrupts the task. Returns false if the caller must not wait for it, for example because it is the task. */
-    boolean interrupt() {
+    /** Interrupts the task once, unless the caller is the task. A task that has not started yet still runs the cleanup. */
+    synchronized void interrupt() {
+        boolean isFirst = !isStopped;
         isStopped = true;
-        boolean mayWait = future != null && !Thread.currentThread().equals(thread) && !lifecycle.isClosed();
-        // A task that has not started yet sees the flag, and still runs the cleanup.
-        if (mayWait && thread != null) {
-            future.cancel(true);
+        if (isFirst && thread != null && !isCaller()) {
+            thread.interrupt();
         }
-        return mayWait;
     }
 
     /** Calls a listener of the application, whose failure must not end the library's work. */
     static void callListener(Runnable listener) {
+        callLogged("A listener", listener);
+    }
+
+    /** Logs anything that {@code work} throws, including an Error or a checked exception from another JVM language. */
+    static void callLogged(String name, Runnable work) {
         try {
-            listener.run();
+            work.run();
         } catch (Throwable e) {
-            LOG.error("A listener has failed", e);
+            LOG.error("{} has failed", name, e);
         }
     }
 }

@@ -1,24 +1,28 @@
 package grovekeeper;
 
+import static grove.v1.CoordinationServiceGrpc.getDeleteMethod;
 import static grove.v1.RecipeServiceGrpc.getHoldMethod;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.protobuf.Message;
 import grove.v1.Coordination.CallOptions;
+import grove.v1.Coordination.DeleteRequest;
 import grove.v1.Recipe.*;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One ID of the Hold call, and thus at most one lock node: from its first request until its release. The node belongs to the
  * client's session, so it does not expire by itself, and every claim must be released.
  */
-sealed class Claim permits ItemClaim {
+sealed class Claim permits ItemClaim, BarrierClaim {
     static final String SESSION_ENDED = "the session has ended";
+    /** A Delete that takes longer may be waiting for the rate limit, from which a release with Hold is exempt. */
+    private static final Duration DELETE_LIMIT = Duration.ofMillis(500);
 
     final Core core;
     final String path;
@@ -29,9 +33,12 @@ sealed class Claim permits ItemClaim {
     /** The end of the lock's validity, measured from the sending of a request. It has passed while the caller waits. */
     volatile Moment validUntil = Moment.now();
 
+    /** Is true if the release has found the lock node missing. */
+    volatile boolean wasDeletedByOthers;
+
     final CallOptions options;
+    final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicBoolean isReleasing = new AtomicBoolean();
-    private final CountDownLatch released = new CountDownLatch(1);
     private volatile boolean wasGranted;
 
     /** A response, and the time at which its request was sent. */
@@ -56,6 +63,11 @@ sealed class Claim permits ItemClaim {
     /** Returns false for a registration, which excludes nobody. */
     boolean isLock() {
         return request.getKind() != HoldKind.HOLD_KIND_INSTANCE;
+    }
+
+    /** Returns true for a lock, a permit or a leadership. */
+    boolean isPlainLock() {
+        return isLock() && getClass() == Claim.class;
     }
 
     boolean hasSession() {
@@ -94,6 +106,8 @@ sealed class Claim permits ItemClaim {
                 getHoldMethod(),
                 request.toBuilder().setRelease(true).clearData().build(),
                 deadline);
+        // The response has no zxid.
+        core.requests.onLockChange();
     }
 
     /** Returns null if the session has ended. */
@@ -110,30 +124,78 @@ sealed class Claim permits ItemClaim {
         }
     }
 
-    /** Releases the claim. If the cluster does not respond soon, the release continues in the background. */
+    /** Releases the claim, on the caller's thread. If the cluster does not respond soon, the release continues in the background. */
     void release() {
-        Lifecycle.despiteInterrupt(() -> {
-            releaseInBackground();
-            released.await(Lifecycle.CLOSE_WAIT.toNanos(), NANOSECONDS);
-        });
+        Moment limit = Moment.now().plusMillis(Lifecycle.CLOSE_WAIT.toMillis());
+        if (!isReleasing.getAndSet(true)) {
+            try {
+                Lifecycle.despiteInterrupt(() -> {
+                    var deadline = new Deadline(Lifecycle.CLOSE_WAIT, false, this::isReleasedWithSession);
+                    settleWrites(deadline);
+                    if (!deleteNode()) {
+                        sendRelease(deadline);
+                    }
+                    onReleased();
+                });
+            } catch (GroveException e) {
+                Lifecycle.LOG.debug("The release of {} continues in the background: {}", path, e.getMessage());
+            } finally {
+                continueRelease();
+            }
+        }
+        Lifecycle.awaitUninterruptibly(released, limit);
+    }
+
+    /**
+     * Releases a granted lock with Delete, which unlike Hold also shows whether the lock node still existed. There is one
+     * attempt, because a retry could not tell who has deleted the node. Returns false if a release is still needed.
+     */
+    private boolean deleteNode() throws InterruptedException {
+        String znode = response.getZnode();
+        if (!wasGranted || !isPlainLock() || znode.isEmpty()) {
+            return false;
+        }
+        var delete = DeleteRequest.newBuilder().setPath(znode).setAsOwner(true).build();
+        var deadline = new Deadline(DELETE_LIMIT, false, this::isReleasedWithSession);
+        try {
+            var answer = core.queueing.send(getDeleteMethod(), delete, options, deadline, failure -> {
+                if (failure.isRetryable()) {
+                    throw GroveException.of(failure);
+                }
+            });
+            core.requests.observe(answer.response());
+            return true;
+        } catch (GroveException e) {
+            wasDeletedByOthers = e.code() == Code.NONODE || e.code() == Code.SESSIONEXPIRED;
+            return false;
+        }
+    }
+
+    private void settleWrites(Deadline deadline) throws InterruptedException {
+        if (wasGranted && isLock()) {
+            core.settleWrites(deadline);
+        }
     }
 
     /** Records that no release is needed any more. */
     void onReleased() {
         isReleasing.set(true);
-        released.countDown();
+        released.complete(null);
     }
 
     void releaseInBackground() {
-        if (isReleasing.getAndSet(true)) {
-            return;
+        if (!isReleasing.getAndSet(true)) {
+            continueRelease();
         }
-        if (isReleasedWithSession()) {
-            released.countDown();
+    }
+
+    private void continueRelease() {
+        if (released.isDone() || isReleasedWithSession()) {
+            onReleased();
         } else {
-            core.lifecycle.workers.execute(() -> {
+            core.lifecycle.recovery.execute(() -> {
                 Lifecycle.despiteInterrupt(this::releaseOrEndSession);
-                released.countDown();
+                onReleased();
             });
         }
     }
@@ -147,11 +209,8 @@ sealed class Claim permits ItemClaim {
         var deadline = new Deadline(Deadline.NEVER, false, this::isReleasedWithSession);
         for (Duration refused = Duration.ZERO; !isReleasedWithSession(); ) {
             try {
-                if (wasGranted && isLock()) {
-                    core.settleWrites(deadline);
-                }
+                settleWrites(deadline);
                 sendRelease(deadline);
-                core.requests.onLockChange();
                 return;
             } catch (GroveException e) {
                 // An invalid request has created no lock node.

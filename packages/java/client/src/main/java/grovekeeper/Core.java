@@ -1,6 +1,8 @@
 package grovekeeper;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The parts of a client, which its views and recipes share. */
@@ -25,7 +27,10 @@ final class Core {
     final AsyncCalls asyncCalls = new AsyncCalls(this);
     final UpdateTurns updateTurns = new UpdateTurns();
     final Session session;
+    final Renewer renewer;
     final LockGuard guard = new LockGuard();
+    /** The paths at which the first call of a {@link Contender} was queued recently. */
+    final Map<String, Moment> contendedUntil = new ConcurrentHashMap<>();
 
     Core(Settings settings, Consumer<SessionState> listener, ClientObserver observer) {
         this.observer = new GuardedObserver(observer);
@@ -44,6 +49,7 @@ final class Core {
         streams = new Streams(lifecycle);
         monitor = new ConnectionMonitor(this);
         session = new Session(this, listener);
+        renewer = new Renewer(this);
     }
 
     int sessionTimeoutMs() {
@@ -64,9 +70,10 @@ final class Core {
 
     /** Closing the session releases all locks, so it waits until no leader's task is running. */
     void close() {
-        if (!lifecycle.beginClose()) {
-            return;
-        }
+        lifecycle.close(this::releaseAfterTasks);
+    }
+
+    private void releaseAfterTasks() {
         guard.checkLocks();
         if (!lifecycle.hasLeaderTask()) {
             finishClose();

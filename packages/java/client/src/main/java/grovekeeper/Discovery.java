@@ -2,15 +2,41 @@ package grovekeeper;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A live list of the instances of a service, whichever library has registered them. An outage does not empty it. */
 public final class Discovery implements AutoCloseable {
     private final Cache cache;
     private final String path;
+    /** Is null until the first list can be reported, and after the close. */
+    private volatile Consumer<List<Node>> listener;
+    /** The versions of the instances that were last reported. Guarded by this. */
+    private List<Version> reported;
 
-    Discovery(Cache cache, String path) {
-        this.cache = cache;
+    private record Version(String path, long mzxid) {}
+
+    /** {@code listener} may be null. */
+    Discovery(Znodes znodes, String path, Consumer<List<Node>> listener) throws InterruptedException {
         this.path = path;
+        cache = new Cache(znodes, path, 1, (changed, node) -> report());
+        this.listener = listener;
+        report();
+    }
+
+    /** The cache reports each znode of a multi, and the service's own znode, although the list is then the same. */
+    private synchronized void report() {
+        Consumer<List<Node>> current = listener;
+        if (current == null) {
+            return;
+        }
+        List<Node> instances = instances();
+        List<Version> versions = instances.stream()
+                .map(node -> new Version(node.path(), node.stat().mzxid()))
+                .toList();
+        if (!versions.equals(reported)) {
+            reported = versions;
+            Background.callListener(() -> current.accept(instances));
+        }
     }
 
     /** Returns the znodes of the instances, oldest first. */
@@ -26,6 +52,7 @@ public final class Discovery implements AutoCloseable {
     /** Stops updating the list. */
     @Override
     public void close() {
+        listener = null;
         cache.close();
     }
 }

@@ -1,7 +1,6 @@
 package grovekeeper;
 
 import grove.v1.Recipe.HoldRequest;
-import java.time.Duration;
 import java.util.concurrent.*;
 
 /** A candidate that campaigns until it is closed, also through outages and refusals. */
@@ -10,7 +9,7 @@ public final class Election implements AutoCloseable {
     public interface Task {
         /**
          * Runs for one term, on a thread of the library. The thread is interrupted if the leadership is lost or the election is
-         * closed. After this method has ended, the candidate resigns and campaigns again.
+         * closed. After this method has ended, the candidate resigns and campaigns again. Whatever it throws is logged.
          */
         void lead(Lock leadership) throws Exception;
     }
@@ -19,7 +18,7 @@ public final class Election implements AutoCloseable {
     private final Task task;
     private final Background campaigner;
     private volatile Lock leadership;
-    private volatile CountDownLatch termEnded = new CountDownLatch(0);
+    private volatile CompletableFuture<Void> termEnded = CompletableFuture.completedFuture(null);
 
     Election(Core core, String path, HoldRequest request, Task task) throws InterruptedException {
         this.task = task;
@@ -41,49 +40,71 @@ public final class Election implements AutoCloseable {
 
     private void campaign() throws InterruptedException {
         Lock lock = contender.await(campaigner.forever(), campaigner.forever()).orElseThrow();
-        var work = new CompletableFuture<Void>();
-        lock.work = work;
+        var ended = new CompletableFuture<Void>();
+        lock.work = ended;
         leadership = lock;
         // A FutureTask is interrupted only while it runs, so a late loss cannot disturb the next term.
-        var term = new FutureTask<Void>(() -> {
-            task.lead(lock);
-            return null;
+        var term = new FutureTask<Void>(() -> lead(lock), null);
+        lock.lost.thenRun(() -> {
+            if (!ended.isDone()) {
+                term.cancel(true);
+            }
         });
-        lock.whenLost().thenRun(() -> term.cancel(true));
-        termEnded = new CountDownLatch(1);
+        termEnded = ended;
         if (!campaigner.isStopped() && lock.isHeld()) {
             term.run();
         }
-        termEnded.countDown();
-        work.complete(null);
-        try {
-            if (lock.release() && !campaigner.isStopped()) {
-                term.get();
-                campaigner.forever().sleep(Background.RETRY_INTERVAL);
-            }
-        } catch (ExecutionException e) {
-            throw new CompletionException("the leader's task has thrown an exception", e.getCause());
-        } finally {
-            Thread.interrupted();
+        ended.complete(null);
+        boolean hasResigned = lock.release();
+        Thread.interrupted();
+        if (hasResigned) {
+            campaigner.forever().sleep(Background.RETRY_INTERVAL);
         }
     }
 
-    /** Interrupts the task. Returns false if the caller must not wait for it, for example because it is the task. */
-    boolean interrupt() {
-        return campaigner.interrupt();
+    private void lead(Lock lock) {
+        try {
+            task.lead(lock);
+        } catch (Throwable e) {
+            boolean isOver = campaigner.isStopped() || !lock.isHeld();
+            if (isOver && (e instanceof InterruptedException || e instanceof GroveException)) {
+                Lifecycle.LOG.debug("The leader's task for {} has ended with its term", lock.claim.path, e);
+            } else {
+                Lifecycle.LOG.error("The leader's task for {} has failed", lock.claim.path, e);
+            }
+        }
+    }
+
+    void interrupt() {
+        campaigner.interrupt();
+    }
+
+    /** A task that closes its election or its client declares that its work as the leader is done. */
+    void endTermIfCaller() {
+        if (campaigner.isCaller()) {
+            campaigner.interrupt();
+            termEnded.complete(null);
+        }
     }
 
     boolean hasTask() {
-        return termEnded.getCount() > 0;
+        return !termEnded.isDone();
     }
 
-    void awaitTask(Duration limit) throws InterruptedException {
-        termEnded.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    void awaitTask(Moment limit) {
+        Lifecycle.awaitUninterruptibly(termEnded, limit);
     }
 
-    /** Interrupts the task, and resigns once it has ended. If that takes over 3 s, this method returns earlier. */
+    /**
+     * Interrupts the task, and resigns once it has ended. If that takes over 3 s, this method returns earlier. If the task
+     * itself is the caller, the candidate resigns at once.
+     */
     @Override
     public void close() {
+        endTermIfCaller();
         campaigner.stop();
+        if (campaigner.isCaller() && leadership != null) {
+            leadership.release();
+        }
     }
 }

@@ -7,6 +7,7 @@ import grove.v1.CoordinationServiceGrpc;
 import grove.v1.Recipe.HoldRequest;
 import grovekeeper.GroveException.Code;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -150,7 +151,25 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Lists the instances of the service at {@code path}, and keeps the list up to date. */
     public Discovery discover(String path) throws InterruptedException {
-        return new Discovery(new Cache(this, path, 1, (changed, node) -> {}), path);
+        return new Discovery(this, path, null);
+    }
+
+    /**
+     * Like {@link #discover(String)}. {@code listener} receives the current instances before this method returns, and the new
+     * list after each change, on the discovery's own thread.
+     */
+    public Discovery discover(String path, Consumer<List<Node>> listener) throws InterruptedException {
+        return new Discovery(this, path, Objects.requireNonNull(listener, "listener"));
+    }
+
+    /** Returns the barrier at {@code path}. */
+    public Barrier barrier(String path) {
+        return new Barrier(this, path);
+    }
+
+    /** Returns the double barrier at {@code path}. All callers that wait together must pass the same {@code members}. */
+    public DoubleBarrier doubleBarrier(String path, int members) {
+        return new DoubleBarrier(core, path, members);
     }
 
     /** Returns the queue at {@code path}, which is created on first use. */
@@ -168,9 +187,10 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /**
      * Interrupts the tasks of elections, and waits for up to 3 s until they have ended. Then ends all calls, watches and
-     * threads, and releases the client's locks, registrations and ephemeral znodes. If a task is still running, or is the
-     * caller, this method returns, and the release follows after the task has ended. A write that another thread is still
-     * waiting for fails in that thread, with {@code CLOSED} or {@code OUTCOMEUNKNOWN}.
+     * threads, and releases the client's locks, registrations and ephemeral znodes. If a task other than the caller is still
+     * running, this method returns, and the release follows after that task has ended. A write that another thread is still
+     * waiting for fails in that thread, with {@code CLOSED} or {@code OUTCOMEUNKNOWN}. Any thread or callback may call this
+     * method, and a repeated call waits for the first.
      */
     @Override
     public void close() {

@@ -13,8 +13,12 @@ final class ItemClaim extends Claim {
     /** Is true once a handler has the item. Only then does a release count as a failed attempt. */
     volatile boolean isStarted;
 
-    ItemClaim(Core core, String path, Deadline deadline) throws InterruptedException {
+    /** Has the options of the backoff. */
+    private final ReleaseItemRequest backoff;
+
+    ItemClaim(Core core, String path, ReleaseItemRequest backoff, Deadline deadline) throws InterruptedException {
         super(core, path, HoldRequest.getDefaultInstance(), deadline);
+        this.backoff = backoff;
     }
 
     @Override
@@ -44,7 +48,7 @@ final class ItemClaim extends Claim {
 
     @Override
     void sendRelease(Deadline deadline) throws InterruptedException {
-        var release = ReleaseItemRequest.newBuilder()
+        var release = backoff.toBuilder()
                 .setPath(request.getPath())
                 .setId(request.getId())
                 .setToken(isStarted ? item.getToken() : 0);

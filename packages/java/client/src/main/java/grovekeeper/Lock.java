@@ -1,13 +1,8 @@
 package grovekeeper;
 
-import static grove.v1.CoordinationServiceGrpc.getExistsMethod;
-
-import grove.v1.Coordination.CallOptions;
-import grove.v1.Coordination.ExistsRequest;
-import grove.v1.Recipe.HoldState;
 import grovekeeper.GroveException.Code;
-import java.time.Duration;
 import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -17,32 +12,35 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class Lock implements AutoCloseable {
     static final String NODE_GONE = "the lock node was deleted, or its session has ended";
-
-    private static final Duration CHECK_LIMIT = Duration.ofMillis(500);
     private static final String RELEASED = "the lock was released";
-    private static final String NOT_RENEWED =
-            "the znode was not renewed in time, because of an outage, a pause or a closed session";
 
     final Claim claim;
+    /** Completes on the thread that notices the loss, so its dependents must not block. */
+    final CompletableFuture<GroveException> lost = new CompletableFuture<>();
     /** A lost lock's node is deleted only after this work has ended. */
     volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
+    /** The {@code nanoTime} of the last renewal. Only the {@link Renewer} uses this field and the next. */
+    long renewedAt = System.nanoTime();
+    /** A zxid at which the lock node was known to exist. */
+    long verifiedZxid;
 
     private final long token;
     private final String node;
     /** Why the lock has ended, or null. */
     private final AtomicReference<String> end = new AtomicReference<>();
 
-    private final CompletableFuture<GroveException> lost = new CompletableFuture<>();
-    private volatile Future<?> nextRenewal = lost.copy();
-    /** The reason to report if the validity ends now. */
-    private volatile String expiryReason = NOT_RENEWED;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicBoolean isEndObserved = new AtomicBoolean();
 
-    Lock(Claim claim) {
+    Lock(Claim claim, long waitNanos) {
         this.claim = claim;
         token = claim.response.getToken();
         node = claim.core.chroot.relative(claim.response.getZnode());
+        claim.core.renewer.onHeld(claim);
+        if (claim.isPlainLock()) {
+            claim.core.observer.onLockAcquired(waitNanos);
+        }
         claim.core.guard.held.add(this);
-        scheduleRenewal();
     }
 
     /** Returns the fencing token, which is greater for each later holder. Make your resource reject smaller tokens. */
@@ -61,8 +59,8 @@ public final class Lock implements AutoCloseable {
             lose("the client was closed");
         } else if (!claim.hasSession()) {
             lose(Claim.SESSION_ENDED);
-        } else if (claim.validUntil.hasPassed()) {
-            lose(expiryReason);
+        } else if (claim.core.renewer.hasExpired()) {
+            lose(claim.core.renewer.expiryReason());
         }
         return end.get() == null;
     }
@@ -73,20 +71,20 @@ public final class Lock implements AutoCloseable {
 
     /** Returns a stage that completes with the cause if the lock is lost. It never completes after a normal release. */
     public CompletionStage<GroveException> whenLost() {
-        return lost.minimalCompletionStage();
+        // The application's callbacks may block, so they get a thread of their own.
+        return (lost.isDone() ? lost : lost.thenApplyAsync(cause -> cause, claim.core.lifecycle::runCallback))
+                .minimalCompletionStage();
     }
 
     /**
      * Releases the lock, after the client's running writes. If that takes over 3 s, the release continues in the background.
      *
-     * @throws GroveException.LockLost if the lock was lost before, so that the work under it was not protected
+     * @throws GroveException.LockLost from the first call, if the lock was lost before, so that the work under it was not protected
      */
     @Override
     public void close() {
-        if (isHeld()) {
-            Lifecycle.despiteInterrupt(this::checkNode);
-        }
-        if (!release()) {
+        boolean isFirst = !isClosed.getAndSet(true);
+        if (!release() && isFirst) {
             throw lossError();
         }
     }
@@ -95,28 +93,15 @@ public final class Lock implements AutoCloseable {
         return GroveException.of(Code.LOCKLOST, claim.path, end.get());
     }
 
-    /** A release does not show whether the lock node was deleted since the last renewal. */
-    private void checkNode() throws InterruptedException {
-        var request = ExistsRequest.newBuilder()
-                .setPath(claim.core.chroot.absolute(node))
-                .build();
-        var options = CallOptions.newBuilder()
-                .setMinZxid(Math.max(token, claim.core.requests.highestZxid.get()))
-                .build();
-        try {
-            claim.core.queueing.send(
-                    getExistsMethod(), request, options, Deadline.forCleanup(CHECK_LIMIT), failure -> {});
-        } catch (GroveException e) {
-            if (e.code() == Code.NONODE) {
-                lose(NODE_GONE);
-            }
-        }
-    }
-
     /** Returns false if the lock was lost. */
     boolean release() {
-        if (stopHolding()) {
+        stopHolding();
+        if (end.get().equals(RELEASED)) {
             claim.release();
+            if (claim.wasDeletedByOthers && end.compareAndSet(RELEASED, NODE_GONE)) {
+                onLost();
+            }
+            observeEnd();
         }
         return end.get().equals(RELEASED);
     }
@@ -125,50 +110,31 @@ public final class Lock implements AutoCloseable {
     boolean stopHolding() {
         boolean wasHeld = isHeld() && end.compareAndSet(null, RELEASED);
         claim.core.guard.held.remove(this);
-        nextRenewal.cancel(false);
         return wasHeld;
-    }
-
-    /** Renews after a sixth of the remaining validity, which is about a tenth of the session timeout. */
-    private void scheduleRenewal() {
-        Lifecycle lifecycle = claim.core.lifecycle;
-        long delay = claim.validUntil.remaining().toNanos() / 6;
-        nextRenewal = lifecycle.onEventLoop(
-                delay, () -> lifecycle.workers.execute(() -> Lifecycle.despiteInterrupt(this::renew)));
-    }
-
-    private void renew() throws InterruptedException {
-        try {
-            var deadline = new Deadline(claim.validUntil.remaining(), false, () -> !isHeld());
-            if (claim.hold(claim.core.renewals, 1, deadline) == HoldState.HOLD_STATE_LOST) {
-                lose(claim.response.getReason());
-            }
-            expiryReason = NOT_RENEWED;
-        } catch (GroveException e) {
-            if (claim.core.isTemporaryRefusal(e) && claim.validUntil.remaining().toNanos() > Deadline.TICK) {
-                expiryReason = "the renewal was refused: " + e.getMessage();
-                Lifecycle.LOG.debug("The renewal of {} is retried: {}", claim.path, e.getMessage());
-            } else {
-                lose(e.code() == Code.TIMEOUT ? expiryReason : e.getMessage());
-            }
-        }
-        if (isHeld()) {
-            scheduleRenewal();
-        }
     }
 
     void lose(String reason) {
         if (end.compareAndSet(null, reason)) {
-            nextRenewal.cancel(false);
             if (!claim.isLock()) {
                 claim.core.guard.held.remove(this);
             }
-            if (!claim.core.lifecycle.isClosed()) {
-                Lifecycle.LOG.warn("Lost {}: {}", claim.path, reason);
-            }
-            claim.core.lifecycle.workers.execute(
-                    () -> lost.complete(GroveException.of(Code.LOCKLOST, claim.path, reason)));
+            onLost();
+            observeEnd();
             work.thenRun(claim::releaseInBackground);
+        }
+    }
+
+    private void onLost() {
+        if (!claim.core.lifecycle.isClosed()) {
+            Lifecycle.LOG.warn("Lost {}: {}", claim.path, end.get());
+        }
+        lost.complete(lossError());
+    }
+
+    /** Closing the client releases its locks, which is no failure. */
+    private void observeEnd() {
+        if (claim.isPlainLock() && !isEndObserved.getAndSet(true)) {
+            claim.core.observer.onLockEnded(!end.get().equals(RELEASED) && !claim.core.lifecycle.isClosed());
         }
     }
 }

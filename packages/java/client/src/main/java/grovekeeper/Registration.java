@@ -5,24 +5,23 @@ import static grove.v1.CoordinationServiceGrpc.getSetDataMethod;
 import com.google.protobuf.ByteString;
 import grove.v1.Coordination.CallOptions;
 import grove.v1.Coordination.SetDataRequest;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 
 /** Keeps an instance of a service registered. If its znode is lost or overwritten, the client restores it. */
 public final class Registration implements AutoCloseable {
     private final Znodes client;
     private final String path;
-    private final Background keeper;
     private volatile ByteString data;
     private volatile Lock instance;
+    private volatile boolean isClosed;
+    /** The last attempt to register again. */
+    private volatile CompletableFuture<Void> restoring = CompletableFuture.completedFuture(null);
 
     Registration(Znodes client, String path, byte[] data) throws InterruptedException {
         this.client = client;
         this.path = path;
         this.data = ByteString.copyFrom(data);
-        keeper = new Background(client.core.lifecycle);
-        register(client.core.settings.retryTimeout());
-        keeper.start("registration at " + path, this::keep, () -> instance.release());
+        register();
     }
 
     /** Returns the path of the instance's znode, which changes if the instance is registered again. */
@@ -54,26 +53,49 @@ public final class Registration implements AutoCloseable {
                 instance.claim.request.toBuilder().setData(data).build();
     }
 
-    private void register(Duration limit) throws InterruptedException {
-        var request = LockKind.INSTANCE.request.toBuilder().setData(data).build();
-        var contender = new Contender(client.core, path, request);
-        contender.join(limit);
-        instance = contender.await(keeper.forever(), keeper.forever()).orElseThrow();
-        applyData();
+    private boolean isStopped() {
+        return isClosed || client.core.lifecycle.isClosed();
     }
 
-    private void keep() throws InterruptedException {
-        var lost = new CountDownLatch(1);
-        if (instance.isHeld()) {
-            instance.whenLost().thenRun(lost::countDown);
-            lost.await();
+    private void register() throws InterruptedException {
+        Core core = client.core;
+        var request = LockKind.INSTANCE.request.toBuilder().setData(data).build();
+        var contender = new Contender(core, path, request);
+        contender.join(core.settings.retryTimeout());
+        var deadline = new Deadline(core.settings.retryTimeout(), false, this::isStopped);
+        instance = contender.await(core.lifecycle.deadline(Deadline.NEVER), deadline).orElseThrow();
+        applyData();
+        if (isClosed) {
+            instance.release();
+        } else {
+            instance.lost.thenRun(() -> core.lifecycle.recovery.execute(() -> restore(null)));
         }
-        register(Deadline.NEVER);
+    }
+
+    /** Makes one attempt, so that a refused registration occupies no thread. {@code reported} is the last logged failure. */
+    private void restore(String reported) {
+        Lifecycle lifecycle = client.core.lifecycle;
+        var attempt = new CompletableFuture<Void>();
+        restoring = attempt;
+        try {
+            if (!isStopped()) {
+                register();
+            }
+        } catch (Throwable e) {
+            if (!isStopped() && !e.toString().equals(reported)) {
+                Lifecycle.LOG.warn("The registration at {} has failed, and is retried every second", path, e);
+            }
+            lifecycle.onEventLoop(Background.RETRY_INTERVAL, () -> lifecycle.recovery.execute(() -> restore(e.toString())));
+        } finally {
+            attempt.complete(null);
+        }
     }
 
     /** Removes the instance. If no replica responds within 3 s, the removal continues in the background. */
     @Override
     public void close() {
-        keeper.stop();
+        isClosed = true;
+        Lifecycle.awaitUninterruptibly(restoring, Moment.now().plusMillis(Lifecycle.CLOSE_WAIT.toMillis()));
+        instance.release();
     }
 }

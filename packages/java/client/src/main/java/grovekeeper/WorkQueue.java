@@ -22,6 +22,7 @@ public final class WorkQueue {
     private final Znodes znodes;
     private final Core core;
     private final String path;
+    private final ReleaseItemRequest backoff;
 
     /** Processes an item. If it throws, the item is delivered again after a backoff. */
     @FunctionalInterface
@@ -78,9 +79,27 @@ public final class WorkQueue {
     }
 
     WorkQueue(Znodes znodes, String path) {
+        this(znodes, path, ReleaseItemRequest.getDefaultInstance());
+    }
+
+    private WorkQueue(Znodes znodes, String path, ReleaseItemRequest backoff) {
+        this.backoff = backoff;
         this.znodes = znodes;
         this.path = Objects.requireNonNull(path, "path");
         core = znodes.core;
+    }
+
+    /**
+     * Returns a view with another backoff for the items whose handler throws. An item's first retry is immediate, the second
+     * waits for {@code initial}, and the delay then doubles up to {@code max}. The defaults are 100 ms and one minute.
+     */
+    public WorkQueue withRetryDelay(Duration initial, Duration max) {
+        if (initial.isNegative() || max.compareTo(initial) < 0 || max.compareTo(Deadline.NEVER) > 0) {
+            throw new IllegalArgumentException(
+                    "the retry delays must satisfy 0 <= initial <= max <= 100 years, but are " + initial + " and " + max);
+        }
+        var delays = ReleaseItemRequest.newBuilder().setRetryDelayMs(initial.toMillis()).setMaxRetryDelayMs(max.toMillis());
+        return new WorkQueue(znodes, path, delays.build());
     }
 
     /** Adds an item. */
@@ -128,7 +147,7 @@ public final class WorkQueue {
     /** Like {@link #take}, but returns false if no item is available within {@code wait}, which may be zero. */
     public <E extends Exception> boolean tryTake(Duration wait, Handler<E> handler) throws E, InterruptedException {
         Objects.requireNonNull(handler, "handler");
-        Optional<Lock> held = new Contender(core, path, deadline -> new ItemClaim(core, path, deadline)).acquire(wait);
+        Optional<Lock> held = new Contender(core, path, deadline -> new ItemClaim(core, path, backoff, deadline)).acquire(wait);
         if (held.isEmpty()) {
             return false;
         }

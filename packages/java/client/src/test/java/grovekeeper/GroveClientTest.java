@@ -293,6 +293,20 @@ class GroveClientTest {
     }
 
     @Test
+    void aDiscoveryListenerReceivesEachListOnce() throws Exception {
+        var lists = new LinkedBlockingQueue<List<String>>();
+        try (var grove = connect();
+                var discovery = grove.discover("/listed", all -> lists.add(all.stream().map(Node::text).toList()))) {
+            assertEquals(List.of(), lists.poll());
+            grove.create("/listed", bytes(""));
+            grove.multi(Op.create("/listed/a", bytes("a")), Op.create("/listed/b", bytes("b")));
+            grove.set("/listed/a", bytes("c"));
+            assertEquals(List.of("a", "b"), lists.poll(20, SECONDS));
+            assertEquals(List.of("c", "b"), lists.poll(20, SECONDS));
+        }
+    }
+
+    @Test
     void closingAWatchEndsItsReaderAndNothingElse() throws Exception {
         try (var relay = new Relay(replica.endpoints());
                 var grove = builder(relay.endpoints()).connect()) {

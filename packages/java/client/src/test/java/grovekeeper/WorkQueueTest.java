@@ -52,6 +52,21 @@ class WorkQueueTest {
     }
 
     @Test
+    void aFailedItemWaitsForTheChosenBackoff() throws Exception {
+        try (var grove = builder(replica.endpoints()).connect()) {
+            WorkQueue queue = grove.queue("/backoff").withRetryDelay(Duration.ofHours(1), Duration.ofHours(2));
+            queue.put(bytes("a"));
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThrows(IOException.class, () -> queue.take(item -> {
+                    throw new IOException();
+                }));
+            }
+            assertFalse(queue.tryTake(Duration.ofMillis(500), item -> fail("the item is not due")));
+            assertThrows(IllegalArgumentException.class, () -> queue.withRetryDelay(Duration.ofHours(1), Duration.ZERO));
+        }
+    }
+
+    @Test
     void anItemIsRenewedWhileItsHandlerRuns() throws Exception {
         try (var grove = builder(replica.endpoints()).connect()) {
             WorkQueue queue = grove.queue("/renewed");

@@ -3,6 +3,7 @@ package conformance;
 import static conformance.Output.object;
 
 import grovekeeper.*;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +41,9 @@ final class Handles {
                 Optional.of(client.observeLeader(
                         path, leader -> Output.write("handle", id, "event", "leader", "leader", describe(leader))));
             case "register" -> Optional.of(client.register(path, request.data()));
+            case "doubleBarrier" ->
+                client.doubleBarrier(path, request.number("count"))
+                        .tryEnter(request.duration("timeoutMs").orElse(Duration.ofDays(1)));
             default -> lock(client, request);
         };
         OPEN.put(id, opened.orElseThrow(Busy::new));
@@ -81,6 +85,9 @@ final class Handles {
                                         .map(node -> Output.base64(node.data()))
                                         .toList());
             default -> {
+                if (handle instanceof DoubleBarrier.Member member) {
+                    member.leave();
+                }
                 handle.close();
                 yield object();
             }

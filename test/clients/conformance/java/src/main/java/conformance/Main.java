@@ -66,7 +66,7 @@ public final class Main {
             }
             case "close" -> client.close();
             case "cancel" -> RUNNING.get(request.number("request")).interrupt();
-            case "watch", "cache", "discover", "lock", "lead", "observeLeader", "register" -> {
+            case "watch", "cache", "discover", "lock", "lead", "observeLeader", "register", "doubleBarrier" -> {
                 return Handles.open(client, request);
             }
             case "queuePut" ->
@@ -75,6 +75,13 @@ public final class Main {
                                 request.data(),
                                 request.has("priority") ? request.number("priority") : WorkQueue.DEFAULT_PRIORITY,
                                 request.duration("delayMs").orElse(Duration.ZERO));
+            case "barrierCreate" -> client.barrier(request.path()).create();
+            case "barrierRemove" -> client.barrier(request.path()).remove();
+            case "barrierWait" -> {
+                if (!client.barrier(request.path()).await(request.duration("timeoutMs").orElse(Duration.ofDays(1)))) {
+                    throw new Handles.Busy();
+                }
+            }
             case "queueTake" -> {
                 return Handles.takeItem(client, request);
             }
