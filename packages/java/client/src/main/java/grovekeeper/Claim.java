@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * One ID of the Hold call, and thus at most one lock node: from its first request until its release. The node belongs to the
@@ -35,6 +36,9 @@ sealed class Claim permits ItemClaim, BarrierClaim {
 
     /** Is true if the release has found the lock node missing. */
     volatile boolean wasDeletedByOthers;
+
+    /** Is held by a call that may store data in the node, so that a renewal never overwrites newer data. */
+    final ReentrantLock storingData = new ReentrantLock();
 
     final CallOptions options;
     final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -95,9 +99,16 @@ sealed class Claim permits ItemClaim, BarrierClaim {
 
     /** Returns null if the session has ended. */
     Reply sendHold(Calls calls, int waitMs, Deadline deadline) throws InterruptedException {
-        var answer = send(
-                calls, getHoldMethod(), request.toBuilder().setWaitMs(waitMs).build(), deadline);
-        return answer == null ? null : new Reply(answer.response(), answer.rpc().sent);
+        boolean mayStore = storingData.tryLock();
+        try {
+            var hold = request.toBuilder().setWaitMs(waitMs);
+            var answer = send(calls, getHoldMethod(), (mayStore ? hold : hold.clearData()).build(), deadline);
+            return answer == null ? null : new Reply(answer.response(), answer.rpc().sent);
+        } finally {
+            if (mayStore) {
+                storingData.unlock();
+            }
+        }
     }
 
     void sendRelease(Deadline deadline) throws InterruptedException {

@@ -19,9 +19,9 @@ public final class Lock implements AutoCloseable {
     final CompletableFuture<GroveException> lost = new CompletableFuture<>();
     /** A lost lock's node is deleted only after this work has ended. */
     volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
-    /** The {@code nanoTime} of the last renewal. Only the {@link Renewer} uses this field and the next. */
-    long renewedAt = System.nanoTime();
-    /** A zxid at which the lock node was known to exist. */
+    /** The {@link Renewer} picks the lock with the lowest rank next. */
+    volatile long renewalRank;
+    /** A zxid at which the lock node was known to exist. Only the {@link Renewer} uses it. */
     long verifiedZxid;
 
     private final long token;
@@ -36,7 +36,7 @@ public final class Lock implements AutoCloseable {
         this.claim = claim;
         token = claim.response.getToken();
         node = claim.core.chroot.relative(claim.response.getZnode());
-        claim.core.renewer.onHeld(claim);
+        claim.core.renewer.onHeld(this);
         if (claim.isPlainLock()) {
             claim.core.observer.onLockAcquired(waitNanos);
         }

@@ -31,26 +31,35 @@ public final class Registration implements AutoCloseable {
 
     /** Replaces the instance's data. If this method fails, the registration keeps or restores its previous data. */
     public void update(byte[] data) throws InterruptedException {
-        String node = node();
+        Lock current = instance;
+        String node = current.node();
         var request = SetDataRequest.newBuilder()
                 .setPath(client.absolute(node))
                 .setData(ByteString.copyFrom(data))
                 .build();
+        current.claim.storingData.lockInterruptibly();
         try {
-            // Unlike `set`, this write does not depend on the client's locks.
-            client.core.requests.write(
-                    getSetDataMethod(), request, node, CallOptions.getDefaultInstance(), client.deadline());
-        } catch (GroveException.NoNode e) {
-            // The instance is about to be registered again, with the new data.
+            try {
+                // Unlike `set`, this write does not depend on the client's locks.
+                client.core.requests.write(
+                        getSetDataMethod(), request, node, CallOptions.getDefaultInstance(), client.deadline());
+            } catch (GroveException.NoNode e) {
+                // The instance is about to be registered again, with the new data.
+            }
+            this.data = request.getData();
+            applyData();
+        } finally {
+            current.claim.storingData.unlock();
         }
-        this.data = request.getData();
-        applyData();
     }
 
-    /** Each renewal stores the data of its request. */
+    /** Each renewal stores the data of its request. The znode may have been created with older data, so it is renewed next. */
     private synchronized void applyData() {
-        instance.claim.request =
-                instance.claim.request.toBuilder().setData(data).build();
+        Lock current = instance;
+        if (!current.claim.request.getData().equals(data)) {
+            current.claim.request = current.claim.request.toBuilder().setData(data).build();
+            current.renewalRank = 0;
+        }
     }
 
     private boolean isStopped() {

@@ -9,6 +9,7 @@ import grovekeeper.GroveException.Code;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -21,6 +22,7 @@ final class Renewer {
     private final Core core;
     private final Background thread;
     private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final AtomicLong ranks = new AtomicLong();
     private final AtomicReference<Moment> validUntil = new AtomicReference<>(Moment.now());
     /** The nanoseconds between two rounds that the cluster has asked for. */
     private volatile long interval;
@@ -34,8 +36,10 @@ final class Renewer {
         thread = new Background(core.lifecycle);
     }
 
-    /** Extends the validity of all locks to that of a claim that was just granted or renewed. */
-    void onHeld(Claim claim) {
+    /** Extends the validity of all locks to that of one that was just granted or renewed. */
+    void onHeld(Lock lock) {
+        Claim claim = lock.claim;
+        lock.renewalRank = ranks.incrementAndGet();
         validUntil.accumulateAndGet(claim.validUntil, Moment::orLater);
         interval = MILLISECONDS.toNanos(claim.response.getNextCallMs());
         refusal = null;
@@ -65,7 +69,7 @@ final class Renewer {
     private void runRound() throws InterruptedException {
         thread.forever().sleep(lastRound + pause() - System.nanoTime());
         lastRound = System.nanoTime();
-        Queue<Lock> locks = new PriorityQueue<>(Comparator.comparingLong(lock -> lock.renewedAt - lastRound));
+        Queue<Lock> locks = new PriorityQueue<>(Comparator.comparingLong(lock -> lock.renewalRank));
         core.guard.held.stream().filter(Lock::isHeld).forEach(locks::add);
         boolean wasListed = false;
         try {
@@ -85,11 +89,10 @@ final class Renewer {
 
     /** Returns false if this lock has ended. Throws if the failure concerns all locks. */
     private boolean renew(Lock lock) throws InterruptedException {
-        lock.renewedAt = System.nanoTime();
         try {
             var deadline = new Deadline(validUntil.get().remaining(), false, () -> !lock.isHeld());
             if (lock.claim.hold(core.renewals, 1, deadline) == HoldState.HOLD_STATE_HELD) {
-                onHeld(lock.claim);
+                onHeld(lock);
                 lock.verifiedZxid = lock.claim.response.getZxid();
                 return true;
             }

@@ -23,7 +23,7 @@ final class Requests {
     final Chroot chroot;
     final AtomicLong highestZxid = new AtomicLong();
 
-    /** Hold reports no zxid, so reads are linearizable until one that started after the last change of a lock has ended. */
+    /** A release with Hold reports no zxid, so reads are linearizable until one that started after the last one has ended. */
     private final AtomicLong lockChanges = new AtomicLong();
 
     private final AsyncCalls asyncCalls;

@@ -113,7 +113,7 @@ class GroveClientTest {
 
     @Test
     void keepsTheLeadershipUntilASlowTaskHasEndedWhoeverClosesTheClient() throws Exception {
-        for (String closer : List.of("client", "election-and-client", "task")) {
+        for (String closer : List.of("client", "election-and-client", "other-task")) {
             String path = "/slow-" + closer;
             var started = new CountDownLatch(1);
             var mayEnd = new Semaphore(0);
@@ -122,19 +122,19 @@ class GroveClientTest {
                     var grove =
                             builder(replica.endpoints()).sessionTimeout(timeout).connect()) {
                 Election election = grove.elect(path, bytes("a"), leadership -> {
-                    if (closer.equals("task")) {
-                        grove.close();
-                    }
                     started.countDown();
                     mayEnd.acquireUninterruptibly();
                 });
                 started.await();
                 if (closer.startsWith("election")) {
                     election.close();
+                } else if (closer.equals("other-task")) {
+                    grove.elect(path + "-other", bytes("b"), leadership -> grove.close());
+                    eventually(grove.core.lifecycle::isClosed);
                 }
                 grove.close();
                 // Only one case waits until a session that is not renewed would have expired.
-                Thread.sleep(closer.equals("task") ? timeout.toMillis() + 1_000 : 0);
+                Thread.sleep(closer.equals("other-task") ? timeout.toMillis() + 1_000 : 0);
                 observer.sync();
                 assertEquals(Optional.of("a"), observer.leader(path).map(Leader::text), closer);
                 mayEnd.release();
