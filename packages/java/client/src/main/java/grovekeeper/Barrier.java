@@ -44,7 +44,8 @@ public final class Barrier {
         Deadline busy = core.lifecycle.deadline(wait);
         Deadline deadline = Contender.withMargin(core, busy);
         for (boolean isWaiting = false; ; ) {
-            long limit = isWaiting ? Long.MAX_VALUE : core.settings.retryTimeout().toNanos();
+            long limit =
+                    isWaiting ? Long.MAX_VALUE : core.settings.retryTimeout().toNanos();
             Znodes view = znodes.withTimeout(Duration.ofNanos(deadline.slice(limit)));
             try {
                 // A lagging replica could miss the barrier, or report the removal of an earlier one.

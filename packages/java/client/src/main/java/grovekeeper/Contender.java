@@ -41,7 +41,8 @@ final class Contender {
     Optional<Lock> acquire(Duration wait) throws InterruptedException {
         Deadline busy = core.lifecycle.deadline(wait);
         Deadline deadline = withMargin(core, busy);
-        // If the cluster has just queued this client at the path, the setup is right, and the first call can wait already.
+        // If the cluster has just queued this client at the path, the setup is right, and the first call can wait
+        // already.
         Moment contended = core.contendedUntil.get(path);
         if (contended == null || contended.hasPassed() || busy.remaining() <= Background.RETRY_INTERVAL) {
             join(Collections.min(List.of(Duration.ofNanos(deadline.remaining()), core.settings.retryTimeout())));

@@ -38,7 +38,10 @@ final class Core {
         chroot = settings.chroot();
         dialer = new Dialer(settings);
         lifecycle = dialer.lifecycle;
-        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials, this.observer), chroot, asyncCalls);
+        requests = new Requests(
+                new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials, this.observer),
+                chroot,
+                asyncCalls);
         // A holder with a short timeout must leave a silent replica sooner.
         long tick = Math.max(
                 Deadline.TICK / 2,

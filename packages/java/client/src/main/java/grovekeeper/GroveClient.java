@@ -40,7 +40,8 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return (endpoints.length == 0 ? builder() : builder().endpoints(endpoints)).connect();
     }
 
-    static GroveClient open(Settings settings, Duration timeout, Consumer<SessionState> listener, ClientObserver observer)
+    static GroveClient open(
+            Settings settings, Duration timeout, Consumer<SessionState> listener, ClientObserver observer)
             throws InterruptedException {
         var core = new Core(settings, listener, observer);
         var client = new GroveClient(core);

@@ -66,7 +66,8 @@ final class Lifecycle {
         ThreadFactory threads = work -> new PoolThread(work, name + "-" + count.incrementAndGet());
         // A pool with a queue starts only its core threads.
         int core = queue instanceof SynchronousQueue ? 0 : size;
-        var pool = new ThreadPoolExecutor(core, size, 30, SECONDS, queue, threads, new ThreadPoolExecutor.DiscardPolicy());
+        var pool =
+                new ThreadPoolExecutor(core, size, 30, SECONDS, queue, threads, new ThreadPoolExecutor.DiscardPolicy());
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -131,7 +132,8 @@ final class Lifecycle {
     void close(Runnable release) {
         elections.forEach(Election::endTermIfCaller);
         if (!firstClose.tryAcquire()) {
-            // The first caller may be this thread, if it is in a callback. The limit exceeds the sum of that caller's waits.
+            // The first caller may be this thread, if it is in a callback. The limit exceeds the sum of that caller's
+            // waits.
             if (!Thread.currentThread().equals(closer)) {
                 awaitUninterruptibly(closed, Moment.now().plusMillis(3 * CLOSE_WAIT.toMillis()));
             }

@@ -57,7 +57,8 @@ public final class Registration implements AutoCloseable {
     private synchronized void applyData() {
         Lock current = instance;
         if (!current.claim.request.getData().equals(data)) {
-            current.claim.request = current.claim.request.toBuilder().setData(data).build();
+            current.claim.request =
+                    current.claim.request.toBuilder().setData(data).build();
             current.renewalRank = 0;
         }
     }
@@ -72,7 +73,9 @@ public final class Registration implements AutoCloseable {
         var contender = new Contender(core, path, request);
         contender.join(core.settings.retryTimeout());
         var deadline = new Deadline(core.settings.retryTimeout(), false, this::isStopped);
-        instance = contender.await(core.lifecycle.deadline(Deadline.NEVER), deadline).orElseThrow();
+        instance = contender
+                .await(core.lifecycle.deadline(Deadline.NEVER), deadline)
+                .orElseThrow();
         applyData();
         if (isClosed) {
             instance.release();
@@ -94,7 +97,8 @@ public final class Registration implements AutoCloseable {
             if (!isStopped() && !e.toString().equals(reported)) {
                 Lifecycle.LOG.warn("The registration at {} has failed, and is retried every second", path, e);
             }
-            lifecycle.onEventLoop(Background.RETRY_INTERVAL, () -> lifecycle.recovery.execute(() -> restore(e.toString())));
+            lifecycle.onEventLoop(
+                    Background.RETRY_INTERVAL, () -> lifecycle.recovery.execute(() -> restore(e.toString())));
         } finally {
             attempt.complete(null);
         }

@@ -73,7 +73,8 @@ final class Renewer {
         core.guard.held.stream().filter(Lock::isHeld).forEach(locks::add);
         boolean wasListed = false;
         try {
-            // If the list is refused, for example by the rate limit, each lock is verified by a renewal, which is exempt.
+            // If the list is refused, for example by the rate limit, each lock is verified by a renewal, which is
+            // exempt.
             for (Lock lock = locks.poll(); lock != null; lock = locks.poll()) {
                 if (renew(lock) && !wasListed) {
                     wasListed = true;

@@ -96,9 +96,12 @@ public final class WorkQueue {
     public WorkQueue withRetryDelay(Duration initial, Duration max) {
         if (initial.isNegative() || max.compareTo(initial) < 0 || max.compareTo(Deadline.NEVER) > 0) {
             throw new IllegalArgumentException(
-                    "the retry delays must satisfy 0 <= initial <= max <= 100 years, but are " + initial + " and " + max);
+                    "the retry delays must satisfy 0 <= initial <= max <= 100 years, but are " + initial + " and "
+                            + max);
         }
-        var delays = ReleaseItemRequest.newBuilder().setRetryDelayMs(initial.toMillis()).setMaxRetryDelayMs(max.toMillis());
+        var delays = ReleaseItemRequest.newBuilder()
+                .setRetryDelayMs(initial.toMillis())
+                .setMaxRetryDelayMs(max.toMillis());
         return new WorkQueue(znodes, path, delays.build());
     }
 
@@ -147,7 +150,8 @@ public final class WorkQueue {
     /** Like {@link #take}, but returns false if no item is available within {@code wait}, which may be zero. */
     public <E extends Exception> boolean tryTake(Duration wait, Handler<E> handler) throws E, InterruptedException {
         Objects.requireNonNull(handler, "handler");
-        Optional<Lock> held = new Contender(core, path, deadline -> new ItemClaim(core, path, backoff, deadline)).acquire(wait);
+        Optional<Lock> held =
+                new Contender(core, path, deadline -> new ItemClaim(core, path, backoff, deadline)).acquire(wait);
         if (held.isEmpty()) {
             return false;
         }

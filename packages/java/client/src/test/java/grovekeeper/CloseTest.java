@@ -34,10 +34,11 @@ class CloseTest {
     }
 
     private static final Map<String, Opener> OBJECTS = Map.of(
-            "a client", (grove, path) -> {
-                grove.lock(path);
-                return grove;
-            },
+            "a client",
+                    (grove, path) -> {
+                        grove.lock(path);
+                        return grove;
+                    },
             "a lock", GroveClient::lock,
             "a registration", (grove, path) -> grove.register(path, bytes("")),
             "an election", (grove, path) -> grove.elect(path, bytes(""), leadership -> Thread.sleep(Long.MAX_VALUE)),
@@ -48,29 +49,33 @@ class CloseTest {
             "a watch", GroveClient::watch);
 
     private static final Map<String, Source> SOURCES = Map.of(
-            "an election", (grove, path, callback) -> grove.elect(path + "/election", bytes(""), leadership -> callback.run()),
+            "an election",
+                    (grove, path, callback) -> grove.elect(path + "/election", bytes(""), leadership -> callback.run()),
             "an observer", (grove, path, callback) -> grove.observeLeader(path, leader -> callback.run()),
-            "a discovery", (grove, path, callback) -> grove.discover(path, instances -> {
-                if (!instances.isEmpty()) {
-                    callback.run();
-                }
-            }),
+            "a discovery",
+                    (grove, path, callback) -> grove.discover(path, instances -> {
+                        if (!instances.isEmpty()) {
+                            callback.run();
+                        }
+                    }),
             "a cache", (grove, path, callback) -> grove.cache(path, (changed, node) -> callback.run()));
 
     private static final Map<String, Caller> CALLERS = Map.of(
-            "an interrupted thread", (grove, path, action) -> new Thread(() -> {
-                        Thread.currentThread().interrupt();
-                        action.run();
-                    })
-                    .start(),
+            "an interrupted thread",
+                    (grove, path, action) -> new Thread(() -> {
+                                Thread.currentThread().interrupt();
+                                action.run();
+                            })
+                            .start(),
             "a leader's task", (grove, path, action) -> grove.elect(path, bytes(""), leadership -> action.run()),
             "a leader listener", (grove, path, action) -> grove.observeLeader(path, leader -> action.run()),
             "a state listener", (grove, path, action) -> grove.onConnectionState(state -> action.run()),
-            "a loss callback", (grove, path, action) -> {
-                Lock lock = grove.lock(path);
-                lock.whenLost().thenRun(action);
-                lock.lose("a loss that the test has planned");
-            });
+            "a loss callback",
+                    (grove, path, action) -> {
+                        Lock lock = grove.lock(path);
+                        lock.whenLost().thenRun(action);
+                        lock.lose("a loss that the test has planned");
+                    });
 
     private static GroveClient connect() throws InterruptedException {
         return builder(replica.endpoints()).connect();
@@ -87,49 +92,54 @@ class CloseTest {
         object.close();
         assertTrue(Thread.interrupted() || !wasInterrupted);
         // Another thread's close may interrupt this thread at any time.
-        return CompletableFuture.supplyAsync(() -> assertDoesNotThrow(() -> admin.children(path)), work -> new Thread(work).start())
+        return CompletableFuture.supplyAsync(
+                        () -> assertDoesNotThrow(() -> admin.children(path)), work -> new Thread(work).start())
                 .join();
     }
 
     @TestFactory
     Stream<DynamicTest> nothingRemainsOnceCloseHasReturned() {
-        return OBJECTS.keySet().stream().sorted().map(object -> DynamicTest.dynamicTest(object, () -> {
-            try (var admin = connect()) {
-                for (String caller : CALLERS.keySet()) {
-                    try (var grove = connect()) {
-                        String path = newPath(admin);
-                        AutoCloseable opened = OBJECTS.get(object).open(grove, path);
-                        var start = new CompletableFuture<Void>();
-                        var first = new FutureTask<>(() -> {
-                            start.complete(null);
-                            return closeTwice(opened, admin, path);
-                        });
-                        CALLERS.get(caller).call(grove, path + "-caller", first);
-                        start.get(20, SECONDS);
-                        assertEquals(List.of(), closeTwice(opened, admin, path), "at the same time as " + caller);
-                        assertEquals(List.of(), first.get(20, SECONDS), caller);
+        return OBJECTS.keySet().stream()
+                .sorted()
+                .map(object -> DynamicTest.dynamicTest(object, () -> {
+                    try (var admin = connect()) {
+                        for (String caller : CALLERS.keySet()) {
+                            try (var grove = connect()) {
+                                String path = newPath(admin);
+                                AutoCloseable opened = OBJECTS.get(object).open(grove, path);
+                                var start = new CompletableFuture<Void>();
+                                var first = new FutureTask<>(() -> {
+                                    start.complete(null);
+                                    return closeTwice(opened, admin, path);
+                                });
+                                CALLERS.get(caller).call(grove, path + "-caller", first);
+                                start.get(20, SECONDS);
+                                assertEquals(
+                                        List.of(), closeTwice(opened, admin, path), "at the same time as " + caller);
+                                assertEquals(List.of(), first.get(20, SECONDS), caller);
+                            }
+                        }
                     }
-                }
-            }
-        }));
+                }));
     }
 
     @TestFactory
     Stream<DynamicTest> aLeadersTaskThatClosesHasResignedAndIsNotInterrupted() {
-        return Stream.of("its client", "its election").map(target -> DynamicTest.dynamicTest(target, () -> {
-            try (var admin = connect();
-                    var grove = connect()) {
-                String path = newPath(admin);
-                var opened = new CompletableFuture<AutoCloseable>();
-                var remaining = new FutureTask<>(() -> {
-                    opened.join().close();
-                    return admin.children(path);
-                });
-                Election election = grove.elect(path, bytes(""), leadership -> remaining.run());
-                opened.complete(target.equals("its client") ? grove : election);
-                assertEquals(List.of(), remaining.get(20, SECONDS));
-            }
-        }));
+        return Stream.of("its client", "its election")
+                .map(target -> DynamicTest.dynamicTest(target, () -> {
+                    try (var admin = connect();
+                            var grove = connect()) {
+                        String path = newPath(admin);
+                        var opened = new CompletableFuture<AutoCloseable>();
+                        var remaining = new FutureTask<>(() -> {
+                            opened.join().close();
+                            return admin.children(path);
+                        });
+                        Election election = grove.elect(path, bytes(""), leadership -> remaining.run());
+                        opened.complete(target.equals("its client") ? grove : election);
+                        assertEquals(List.of(), remaining.get(20, SECONDS));
+                    }
+                }));
     }
 
     @SuppressWarnings("unchecked")
@@ -146,24 +156,26 @@ class CloseTest {
 
     @TestFactory
     Stream<DynamicTest> anObjectOutlastsAnyFailureOfItsCallback() {
-        return SOURCES.keySet().stream().sorted().map(source -> DynamicTest.dynamicTest(source, () -> {
-            var failures = new ConcurrentLinkedQueue<>(List.of(new NoClassDefFoundError(), new IOException()));
-            var calls = new Semaphore(0);
-            try (var grove = connect()) {
-                String path = newPath(grove);
-                SOURCES.get(source).open(grove, path, () -> {
-                    Throwable failure = failures.poll();
-                    calls.release();
-                    if (failure != null) {
-                        throwUndeclared(failure);
+        return SOURCES.keySet().stream()
+                .sorted()
+                .map(source -> DynamicTest.dynamicTest(source, () -> {
+                    var failures = new ConcurrentLinkedQueue<>(List.of(new NoClassDefFoundError(), new IOException()));
+                    var calls = new Semaphore(0);
+                    try (var grove = connect()) {
+                        String path = newPath(grove);
+                        SOURCES.get(source).open(grove, path, () -> {
+                            Throwable failure = failures.poll();
+                            calls.release();
+                            if (failure != null) {
+                                throwUndeclared(failure);
+                            }
+                        });
+                        while (!failures.isEmpty()) {
+                            change(grove, path, calls);
+                        }
+                        change(grove, path, calls);
                     }
-                });
-                while (!failures.isEmpty()) {
-                    change(grove, path, calls);
-                }
-                change(grove, path, calls);
-            }
-        }));
+                }));
     }
 
     @Test
@@ -173,7 +185,9 @@ class CloseTest {
             grove.delete(lock.node());
             assertThrows(GroveException.LockLost.class, lock::close);
             assertDoesNotThrow(lock::close);
-            assertInstanceOf(GroveException.LockLost.class, lock.whenLost().toCompletableFuture().get(20, SECONDS));
+            assertInstanceOf(
+                    GroveException.LockLost.class,
+                    lock.whenLost().toCompletableFuture().get(20, SECONDS));
         }
     }
 }

@@ -296,7 +296,8 @@ class GroveClientTest {
     void aDiscoveryListenerReceivesEachListOnce() throws Exception {
         var lists = new LinkedBlockingQueue<List<String>>();
         try (var grove = connect();
-                var discovery = grove.discover("/listed", all -> lists.add(all.stream().map(Node::text).toList()))) {
+                var discovery = grove.discover(
+                        "/listed", all -> lists.add(all.stream().map(Node::text).toList()))) {
             assertEquals(List.of(), lists.poll());
             grove.create("/listed", bytes(""));
             grove.multi(Op.create("/listed/a", bytes("a")), Op.create("/listed/b", bytes("b")));

@@ -24,7 +24,8 @@ class LockCostTest {
         var observer = new ClientObserver() {
             @Override
             public void onCall(String method, String outcome, long nanos) {
-                if (!Set.of("KeepAlive", "OpenSession", "Sync", "WhoAmI", "GetServerInfo").contains(method)) {
+                if (!Set.of("KeepAlive", "OpenSession", "Sync", "WhoAmI", "GetServerInfo")
+                        .contains(method)) {
                     events.add(method);
                 }
             }
@@ -69,7 +70,8 @@ class LockCostTest {
             admin.delete(last.node());
             admin.deleteSubtree("/many/service");
             last.whenLost().toCompletableFuture().get(20, SECONDS);
-            eventually(() -> admin.exists("/many/service").map(Stat::numChildren).orElse(0) == 100);
+            eventually(
+                    () -> admin.exists("/many/service").map(Stat::numChildren).orElse(0) == 100);
             assertTrue(locks.stream().allMatch(Lock::isHeld));
             assertEquals(1, Collections.frequency(events, "lost"));
             assertTrue(libraryThreads() < 15, () -> libraryThreads() + " threads");

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RateLimitTest {
     @RegisterExtension
-    static final GroveExtension replica = new GroveExtension(new GroveOptions().withSetting("identity-requests-max-per-second", 20));
+    static final GroveExtension replica =
+            new GroveExtension(new GroveOptions().withSetting("identity-requests-max-per-second", 20));
 
     @Test
     void theRateLimitNeitherCostsALockNorHidesItsDeletion() throws Exception {

@@ -57,12 +57,15 @@ class WorkQueueTest {
             WorkQueue queue = grove.queue("/backoff").withRetryDelay(Duration.ofHours(1), Duration.ofHours(2));
             queue.put(bytes("a"));
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThrows(IOException.class, () -> queue.take(item -> {
-                    throw new IOException();
-                }));
+                assertThrows(
+                        IOException.class,
+                        () -> queue.take(item -> {
+                            throw new IOException();
+                        }));
             }
             assertFalse(queue.tryTake(Duration.ofMillis(500), item -> fail("the item is not due")));
-            assertThrows(IllegalArgumentException.class, () -> queue.withRetryDelay(Duration.ofHours(1), Duration.ZERO));
+            assertThrows(
+                    IllegalArgumentException.class, () -> queue.withRetryDelay(Duration.ofHours(1), Duration.ZERO));
         }
     }
 

@@ -78,7 +78,8 @@ public final class Main {
             case "barrierCreate" -> client.barrier(request.path()).create();
             case "barrierRemove" -> client.barrier(request.path()).remove();
             case "barrierWait" -> {
-                if (!client.barrier(request.path()).await(request.duration("timeoutMs").orElse(Duration.ofDays(1)))) {
+                if (!client.barrier(request.path())
+                        .await(request.duration("timeoutMs").orElse(Duration.ofDays(1)))) {
                     throw new Handles.Busy();
                 }
             }
