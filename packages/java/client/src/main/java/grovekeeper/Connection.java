@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * its calls, so that they are retried elsewhere. It never reconnects; {@link Failover} replaces it.
  */
 final class Connection {
-    /** A fixed window for each stream. To tune it, gRPC would follow every response with an HTTP/2 ping. */
+    /** The flow-control window. It is fixed, so that the memory of a paused stream is known. */
     static final int WINDOW_BYTES = 1 << 20;
 
     private static final int PING_TICKS = 3;

@@ -50,12 +50,11 @@ final class Rpc<R> extends ClientCall.Listener<R> {
         try {
             ClientCall<Q, R> started = connection.channel.newCall(method, CallOptions.DEFAULT);
             call = started;
-            unlessClosed(() -> {
+            onEventLoop(() -> {
                 started.start(this, connection.dialer.headers(authorization));
+                started.request(1);
                 started.sendMessage(request);
                 started.halfClose();
-                // Any earlier, this would wake the event loop before there is anything to send.
-                started.request(1);
             });
         } finally {
             Context.ROOT.detach(previous);
@@ -125,22 +124,35 @@ final class Rpc<R> extends ClientCall.Listener<R> {
     }
 
     void requestNext() {
-        unlessClosed(() -> call.request(1));
+        onEventLoop(() -> call.request(1));
     }
 
     void cancel() {
         if (!isCancelled.getAndSet(true)) {
-            unlessClosed(() -> call.cancel("the caller no longer waits", null));
+            onEventLoop(() -> call.cancel("the caller no longer waits", null));
         }
     }
 
-    /** Uses the call. Another thread may close the client at any time, and the event loop then rejects all work. */
-    private void unlessClosed(Runnable use) {
+    /** Uses the call. From another thread, each step would wake the event loop again. A closed client's loop rejects all work. */
+    private void onEventLoop(Runnable use) {
         try {
-            use.run();
+            connection.dialer.lifecycle.eventLoop.execute(() -> {
+                try {
+                    use.run();
+                } catch (RejectedExecutionException closed) {
+                    fail(Failure.CLOSED);
+                } catch (RuntimeException | Error e) {
+                    Lifecycle.LOG.error("A call could not be sent", e);
+                    fail(Failure.of(Code.OTHER, "", "the call could not be sent: " + e));
+                }
+            });
         } catch (RejectedExecutionException closed) {
-            failure = Failure.CLOSED;
-            responses.add(Optional.empty());
+            fail(Failure.CLOSED);
         }
+    }
+
+    private void fail(Failure cause) {
+        failure = cause;
+        responses.add(Optional.empty());
     }
 }
