@@ -53,7 +53,8 @@ final class AsyncCalls {
         /** The retry timeout does not count the wait behind calls that the cluster answers. */
         Deadline deadline(Duration timeout) {
             long since = timeout == null && answeredAt - submittedAt > 0 ? answeredAt : submittedAt;
-            Duration limit = (timeout == null ? core.settings.retryTimeout() : timeout).minusNanos(System.nanoTime() - since);
+            Duration limit =
+                    (timeout == null ? core.settings.retryTimeout() : timeout).minusNanos(System.nanoTime() - since);
             return new Deadline(limit, timeout == null, () -> result.isDone() || core.lifecycle.isClosed());
         }
 
@@ -112,7 +113,8 @@ final class AsyncCalls {
             if (IS_INTERNAL.get()) {
                 slots.overdraw(needed);
             } else {
-                while (!slots.tryAcquire(needed, core.lifecycle.deadline(Deadline.NEVER).slice(Deadline.TICK), NANOSECONDS)) {
+                while (!slots.tryAcquire(
+                        needed, core.lifecycle.deadline(Deadline.NEVER).slice(Deadline.TICK), NANOSECONDS)) {
                     // The queue is full.
                 }
             }

@@ -48,14 +48,18 @@ public final class Cache implements AutoCloseable {
         core = znodes.core;
         this.znodes = znodes;
         this.root = root;
-        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), ByteString.EMPTY, (after, heartbeatMs) -> WatchRequest.newBuilder()
-                .setPath(znodes.absolute(root))
-                .setRecursive(true)
-                .setInitialState(true)
-                .setMaxDepth(depth)
-                .setStartCursor(after)
-                .setBookmarkIntervalMs(heartbeatMs)
-                .build());
+        stream = new Subscription<>(
+                znodes,
+                CoordinationServiceGrpc.getWatchMethod(),
+                ByteString.EMPTY,
+                (after, heartbeatMs) -> WatchRequest.newBuilder()
+                        .setPath(znodes.absolute(root))
+                        .setRecursive(true)
+                        .setInitialState(true)
+                        .setMaxDepth(depth)
+                        .setStartCursor(after)
+                        .setBookmarkIntervalMs(heartbeatMs)
+                        .build());
         load(znodes.deadline());
         this.listener = listener;
         stream.follow("cache of " + root, () -> {}, this::accept, this::onRefusal);
@@ -67,7 +71,8 @@ public final class Cache implements AutoCloseable {
      */
     public void sync() throws InterruptedException {
         if (stream.isCalledByConsumer()) {
-            throw new IllegalStateException("the cache of " + root + " cannot advance while its listener runs; call sync from another thread");
+            throw new IllegalStateException(
+                    "the cache of " + root + " cannot advance while its listener runs; call sync from another thread");
         }
         Deadline deadline = znodes.deadline();
         long wanted = core.requests.seenZxid(deadline);

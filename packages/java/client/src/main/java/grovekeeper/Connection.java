@@ -55,7 +55,9 @@ final class Connection {
         this.tick = tick;
         pingInterval = PING_TICKS * tick;
         pingedAt = System.nanoTime() - pingInterval;
-        channel = builder.flowControlWindow(WINDOW_BYTES).channelFactory(() -> new ObservedSocket()).build();
+        channel = builder.flowControlWindow(WINDOW_BYTES)
+                .channelFactory(() -> new ObservedSocket())
+                .build();
     }
 
     /** Reports every received byte, whereas gRPC shows only complete messages. */

@@ -26,7 +26,9 @@ public final class Counter {
     /** Adds {@code difference} exactly once, and returns the new value. Throws {@link ArithmeticException} instead of overflowing. */
     public long add(long difference) throws InterruptedException {
         Node node = znodes.update(
-                path, old -> Long.toString(Math.addExact(parse(old), difference)).getBytes(UTF_8), CreateOption.PARENTS);
+                path,
+                old -> Long.toString(Math.addExact(parse(old), difference)).getBytes(UTF_8),
+                CreateOption.PARENTS);
         return parse(node.data());
     }
 
@@ -36,7 +38,9 @@ public final class Counter {
             return text.isEmpty() ? 0 : Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw GroveException.of(
-                    Code.BADARGUMENTS, path, "the znode does not contain a decimal integer; use another path for the counter");
+                    Code.BADARGUMENTS,
+                    path,
+                    "the znode does not contain a decimal integer; use another path for the counter");
         }
     }
 }

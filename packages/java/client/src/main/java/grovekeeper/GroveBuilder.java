@@ -137,7 +137,8 @@ public final class GroveBuilder {
 
     /** Connects, and verifies the credentials and the cluster ID. */
     public GroveClient connect() throws InterruptedException {
-        return GroveClient.open(settings(), connectTimeout == null ? retryTimeout : connectTimeout, stateListener, observer);
+        return GroveClient.open(
+                settings(), connectTimeout == null ? retryTimeout : connectTimeout, stateListener, observer);
     }
 
     Settings settings() {

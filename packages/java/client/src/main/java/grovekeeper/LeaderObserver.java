@@ -14,11 +14,15 @@ public final class LeaderObserver implements AutoCloseable {
 
     /** Reads the current leader. */
     LeaderObserver(Znodes znodes, String path) throws InterruptedException {
-        stream = new Subscription<>(znodes, RecipeServiceGrpc.getFollowHoldersMethod(), ByteString.EMPTY, (unused, heartbeatMs) -> FollowHoldersRequest.newBuilder()
-                .setPath(znodes.absolute(path))
-                .setLimit(1)
-                .setHeartbeatIntervalMs(heartbeatMs)
-                .build());
+        stream = new Subscription<>(
+                znodes,
+                RecipeServiceGrpc.getFollowHoldersMethod(),
+                ByteString.EMPTY,
+                (unused, heartbeatMs) -> FollowHoldersRequest.newBuilder()
+                        .setPath(znodes.absolute(path))
+                        .setLimit(1)
+                        .setHeartbeatIntervalMs(heartbeatMs)
+                        .build());
         znodes.sync();
         leader = leaderOf(stream.open(znodes.deadline()));
     }

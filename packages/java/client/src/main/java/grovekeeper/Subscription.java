@@ -179,7 +179,8 @@ final class Subscription<Q extends Message, R extends Message> {
         long heartbeat = MILLISECONDS.toNanos(heartbeatMs);
         if (silence >= heartbeat + Calls.ATTEMPT_LIMIT * 3 / 4) {
             onEnd(rpc, Failure.of(Code.OPERATIONTIMEOUT, "", "the replica answers pings, but not this stream"));
-        } else if (silence > heartbeat + Deadline.TICK || System.nanoTime() - streams.heardAt > connection.pingInterval) {
+        } else if (silence > heartbeat + Deadline.TICK
+                || System.nanoTime() - streams.heardAt > connection.pingInterval) {
             connection.ping();
         }
     }

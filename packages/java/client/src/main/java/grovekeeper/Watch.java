@@ -35,13 +35,17 @@ public final class Watch implements AutoCloseable {
         core = znodes.core;
         root = znodes.absolute(path);
         ByteString start = ByteString.copyFrom(Base64.getDecoder().decode(cursor));
-        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), start, (after, heartbeatMs) -> WatchRequest.newBuilder()
-                .setPath(root)
-                .setRecursive(recursive)
-                .setWithData(true)
-                .setStartCursor(after)
-                .setBookmarkIntervalMs(heartbeatMs)
-                .build());
+        stream = new Subscription<>(
+                znodes,
+                CoordinationServiceGrpc.getWatchMethod(),
+                start,
+                (after, heartbeatMs) -> WatchRequest.newBuilder()
+                        .setPath(root)
+                        .setRecursive(recursive)
+                        .setWithData(true)
+                        .setStartCursor(after)
+                        .setBookmarkIntervalMs(heartbeatMs)
+                        .build());
         accept(stream.open(deadline));
     }
 

@@ -35,7 +35,9 @@ class AsyncZnodesTest {
     }
 
     private static Code codeOf(CompletableFuture<?> future) {
-        return ((GroveException) assertThrows(ExecutionException.class, future::get).getCause()).code();
+        return ((GroveException)
+                        assertThrows(ExecutionException.class, future::get).getCause())
+                .code();
     }
 
     @Test
@@ -64,7 +66,9 @@ class AsyncZnodesTest {
             Semaphore gate = blockQueue(grove, "/nested");
             List<CompletableFuture<Node>> results = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
-                results.add(grove.async().exists("/").thenApply(stat -> grove.async().get("/nested").join()));
+                results.add(grove.async()
+                        .exists("/")
+                        .thenApply(stat -> grove.async().get("/nested").join()));
             }
             gate.release();
             for (var result : results) {

@@ -64,7 +64,9 @@ class ConnectionStateTest {
             assertFails(Code.NONODE, () -> grove.get("/absent"));
             relay.silenceConnections();
             grove.get("/");
-            assertEquals(List.of("GetData NONODE", "GetData again", "GetData OK"), seen.stream().distinct().toList());
+            assertEquals(
+                    List.of("GetData NONODE", "GetData again", "GetData OK"),
+                    seen.stream().distinct().toList());
         }
     }
 }

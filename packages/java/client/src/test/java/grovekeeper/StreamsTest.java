@@ -37,7 +37,12 @@ class StreamsTest {
             }
             Streams streams = grove.core.streams;
             for (Watch watch : watches) {
-                assertEquals(written, List.of(watch.take().zxid(), watch.take().zxid(), watch.take().zxid()));
+                assertEquals(
+                        written,
+                        List.of(
+                                watch.take().zxid(),
+                                watch.take().zxid(),
+                                watch.take().zxid()));
                 streams.locked(() -> assertTrue(streams.unreadBytes <= Streams.UNREAD_BYTES_MAX));
             }
             watches.forEach(Watch::close);
