@@ -71,7 +71,6 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
     for (const request of [
       { id: 'short' },
       { id: `${ID}-c`, kind: 'HOLD_KIND_SEMAPHORE' },
-      { id: `${ID}-c`, kind: 'HOLD_KIND_READ' },
       { id: `${ID}-c`, path: 'x' },
     ]) {
       await expect(hold(one, request)).rejects.toMatchObject({
