@@ -140,6 +140,11 @@ exports.areas = [
     paths: /packages\/java\/client\//,
     tests: [...failover, 'clients/java-package', 'clients/java-hosts', 'clients/java-late-writes'],
   },
+  {
+    name: 'the Spring Boot starter',
+    paths: /packages\/java\/spring-boot-starter\//,
+    tests: ['clients/java-package', 'clients/examples/spring-boot'],
+  },
   { name: 'the JUnit extension', paths: /packages\/java\//, tests: ['clients/java-package'] },
   { name: 'the disturbances suite', paths: /test\/bench\/(disturbances\/|hub|targets\/)/, tests: ['bench/', disturbances] },
   { name: 'workflows', paths: /[.]github\/|[.]ci\//, tests: ['repository/'] },

@@ -15,6 +15,7 @@
   <modules>
     <module>junit</module>
     <module>client</module>
+    <module>spring-boot-starter</module>
   </modules>
 
   <properties>
@@ -22,6 +23,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <junit.version>5.14.5</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
     <grove.doclint>all,-missing</grove.doclint>
     <grove.target>target</grove.target>
   </properties>
@@ -89,6 +91,7 @@
       <id>example</id>
       <modules>
         <module>examples/scheduler</module>
+        <module>examples/spring-boot</module>
       </modules>
     </profile>
     <!-- Warnings are errors only in this profile, so that a warning added by a newer JDK cannot break a build. -->

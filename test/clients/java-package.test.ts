@@ -140,14 +140,24 @@ function writeBuild(directory: string): void {
     }
   });
 
-  test("both artifacts install and pass their own tests, the guide's programs, and programs written for the latest release", async () => {
+  test("the artifacts install and pass their own tests, the guide's programs, and programs written for the latest release", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
     const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
     const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest', 'WorkQueueTest'];
-    for (const name of [...ofExtension, ...ofClient, 'GuideProgramsTest', 'ReportTest', 'ExtensionTest', 'ClientProgramTest']) {
+    const ofStarter = ['ClientTest', 'ConfigTest', 'LeadershipTest', 'LockRegistryTest', 'PerClassExtensionTest'];
+    for (const name of [
+      ...ofExtension,
+      ...ofClient,
+      ...ofStarter,
+      'GuideProgramsTest',
+      'ReportTest',
+      'ExtensionTest',
+      'ClientProgramTest',
+    ]) {
       expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in (\\S*\\.)?${name}$`, 'm'));
     }
+    expect(output).toMatch(/Installing .*grove-spring-boot-starter-[\d.]+\.jar/);
     expect(output).toMatch(/Installing .*grove-junit-[\d.]+\.jar/);
     expect(output).toMatch(/Installing .*grove-client-[\d.]+\.jar/);
   });

@@ -19,7 +19,7 @@ export interface Example {
 }
 
 /** Blocks in these languages are diagrams or data, not examples. */
-const illustrations = new Set(['mermaid', 'text', 'json', 'yaml']);
+const illustrations = new Set(['mermaid', 'text', 'json', 'yaml', 'properties']);
 
 export function parseExamples(markdown: string): Example[] {
   const examples: Example[] = [];

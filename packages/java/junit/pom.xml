@@ -21,5 +21,12 @@
       <version>${junit.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Only Spring loads the classes that use Spring. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

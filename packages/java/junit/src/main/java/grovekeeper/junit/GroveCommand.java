@@ -24,20 +24,27 @@ final class GroveCommand {
         if (explicit.isEmpty() && configured.isEmpty()) {
             Stream<Path> installed = Stream.iterate(workingDirectory, Objects::nonNull, Path::getParent)
                     .map(directory -> directory.resolve("node_modules/.bin"));
-            return List.of(search("grove", Stream.concat(path.stream(), installed)).orElseThrow(() -> new IllegalStateException(
-                    "the grove command was not found. In a clone of Grove, run `npm install` and `npm pack`, then install the package "
-                            + "with `npm install --global ./grovekeeper-*.tgz`; or set GROVE_COMMAND to the command's path")));
+            return List.of(
+                    search("grove", Stream.concat(path.stream(), installed))
+                            .orElseThrow(
+                                    () -> new IllegalStateException(
+                                            "the grove command was not found. In a clone of Grove, run `npm install` and `npm pack`, then install the package "
+                                                    + "with `npm install --global ./grovekeeper-*.tgz`; or set GROVE_COMMAND to the command's path")));
         }
         var command = new ArrayList<>(explicit.isEmpty() ? List.of(configured) : explicit);
         String program = command.get(0);
         String source = explicit.isEmpty() ? "GROVE_COMMAND" : "the argument of withCommand";
-        command.set(0, search(program, program.contains("/") ? Stream.of(workingDirectory) : path.stream()).orElseThrow(() ->
-                new IllegalStateException("the grove command \"" + program + "\" is not an executable file; correct " + source)));
+        command.set(
+                0,
+                search(program, program.contains("/") ? Stream.of(workingDirectory) : path.stream())
+                        .orElseThrow(() -> new IllegalStateException(
+                                "the grove command \"" + program + "\" is not an executable file; correct " + source)));
         return command;
     }
 
     private static Optional<String> search(String program, Stream<Path> directories) {
-        return directories.map(directory -> directory.resolve(program))
+        return directories
+                .map(directory -> directory.resolve(program))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .map(Path::toString)
                 .findFirst();

@@ -12,6 +12,7 @@ public final class GroveOptions {
     final Map<String, String> variables;
     /** Empty if the command must be searched for. */
     final List<String> command;
+
     final Duration startTimeout;
 
     /** Creates the default options. */
@@ -35,7 +36,8 @@ public final class GroveOptions {
     public GroveOptions withSetting(String name, Object value) {
         if (!name.matches("[a-z][a-z0-9-]*")) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is not a setting's name; use the flag without its leading dashes, such as session-timeout-min-ms");
+                    "\"" + name
+                            + "\" is not a setting's name; use the flag without its leading dashes, such as session-timeout-min-ms");
         }
         var extended = new HashMap<>(variables);
         extended.put("GROVE_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), value.toString());

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 public final class GroveReplica implements AutoCloseable {
     /** The distance from the base port to the client port of replica 1. */
     private static final int CLIENT_PORT_OFFSET = 11;
+
     private static final int PORT_ATTEMPTS = 8;
     private static final int POLL_MS = 20;
-    private static final Pattern READY = Pattern.compile("(?ms)^Grove is ready: endpoints (\\S+)$.*?^ +zookeeper (\\S+) ");
+    private static final Pattern READY =
+            Pattern.compile("(?ms)^Grove is ready: endpoints (\\S+)$.*?^ +zookeeper (\\S+) ");
     private static final Pattern UNUSABLE_PORT = Pattern.compile("in use|EADDRINUSE|--base-port");
 
     private final SupervisedProcess process;
@@ -41,7 +43,8 @@ public final class GroveReplica implements AutoCloseable {
      * @throws IllegalStateException if the command is missing or the replica does not start
      */
     public static GroveReplica start(GroveOptions options) {
-        List<String> grove = GroveCommand.find(options.command, System.getenv(), Path.of("").toAbsolutePath());
+        List<String> grove =
+                GroveCommand.find(options.command, System.getenv(), Path.of("").toAbsolutePath());
         // Only the client port is known to be free, and another process can take even that before the replica starts.
         for (int attempt = 1; ; attempt++) {
             SupervisedProcess process = launch(grove, options);
@@ -56,8 +59,10 @@ public final class GroveReplica implements AutoCloseable {
             if (replica != null) {
                 return replica;
             }
-            if (attempt == PORT_ATTEMPTS || !UNUSABLE_PORT.matcher(process.output()).find()) {
-                throw new IllegalStateException("the replica did not start, because `grove start` exited:\n" + process.output());
+            if (attempt == PORT_ATTEMPTS
+                    || !UNUSABLE_PORT.matcher(process.output()).find()) {
+                throw new IllegalStateException(
+                        "the replica did not start, because `grove start` exited:\n" + process.output());
             }
         }
     }
@@ -95,7 +100,8 @@ public final class GroveReplica implements AutoCloseable {
                 Thread.sleep(POLL_MS);
             } catch (InterruptedException error) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while the replica was starting:\n" + process.output(), error);
+                throw new IllegalStateException(
+                        "interrupted while the replica was starting:\n" + process.output(), error);
             }
         }
         return null;

@@ -35,20 +35,23 @@ final class SupervisedProcess {
     private final Process supervisor;
     /** Stays readable after the supervisor has deleted the file. */
     private final InputStream outputFile;
+
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private boolean stopped;
 
     /** Appends {@code --data} to the command, and replaces the {@code GROVE_*} variables of its environment with {@code variables}. */
     SupervisedProcess(List<String> command, Map<String, String> variables) throws IOException {
         if (!Files.isExecutable(Path.of("/bin/sh"))) {
-            throw new IllegalStateException("/bin/sh was not found; run the tests on Linux or macOS, or in WSL on Windows");
+            throw new IllegalStateException(
+                    "/bin/sh was not found; run the tests on Linux or macOS, or in WSL on Windows");
         }
         Path directory = Files.createTempDirectory("grove-junit-");
         Path file = Files.createFile(directory.resolve("output"));
         var arguments = new ArrayList<>(List.of("/bin/sh", "-c", SUPERVISOR, directory.toString()));
         arguments.addAll(command);
         arguments.addAll(List.of("--data", directory.resolve("data").toString()));
-        var builder = new ProcessBuilder(arguments).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
+        var builder =
+                new ProcessBuilder(arguments).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("GROVE_"));
         builder.environment().putAll(variables);
         outputFile = new FileInputStream(file.toFile());

@@ -45,7 +45,9 @@ class GroveCommandTest {
     @Test
     void doesNotFallBackFromAWrongCommand() throws IOException {
         executable("node_modules/.bin/grove");
-        assertFails("correct GROVE_COMMAND", () -> GroveCommand.find(List.of(), Map.of("GROVE_COMMAND", "./missing"), root));
+        assertFails(
+                "correct GROVE_COMMAND",
+                () -> GroveCommand.find(List.of(), Map.of("GROVE_COMMAND", "./missing"), root));
         assertFails("withCommand", () -> GroveCommand.find(List.of("./node_modules"), Map.of(), root));
     }
 }

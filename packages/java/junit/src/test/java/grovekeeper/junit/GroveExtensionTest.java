@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class GroveExtensionTest {
     @RegisterExtension
-    static final GroveExtension shared = new GroveExtension(new GroveOptions().withSetting("session-timeout-min-ms", 1234));
+    static final GroveExtension shared =
+            new GroveExtension(new GroveOptions().withSetting("session-timeout-min-ms", 1234));
 
     private static final Set<Path> perTestData = new HashSet<>();
     private static Path sharedData;

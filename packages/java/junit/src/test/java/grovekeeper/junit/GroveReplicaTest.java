@@ -48,7 +48,9 @@ class GroveReplicaTest {
             assertFalse(processes.isEmpty());
             jvm.toHandle().destroyForcibly();
             // A process that has exited but is not yet reaped counts as alive, but has no command.
-            while (Files.exists(data.getParent()) || processes.stream().anyMatch(process -> process.info().command().isPresent())) {
+            while (Files.exists(data.getParent())
+                    || processes.stream()
+                            .anyMatch(process -> process.info().command().isPresent())) {
                 Thread.sleep(20);
             }
         } finally {
@@ -60,7 +62,8 @@ class GroveReplicaTest {
     void reportsAnInvalidSetting() {
         var options = new GroveOptions().withSetting("session-timeout-min-ms", "soon");
         assertFails("GROVE_SESSION_TIMEOUT_MIN_MS='soon' is invalid", () -> GroveReplica.start(options));
-        assertFails("without its leading dashes", () -> new GroveOptions().withSetting("--session-timeout-min-ms", 500));
+        assertFails(
+                "without its leading dashes", () -> new GroveOptions().withSetting("--session-timeout-min-ms", 500));
     }
 
     @Test
@@ -80,7 +83,9 @@ class GroveReplicaTest {
     @Test
     void limitsTheAttempts(@TempDir Path directory) throws IOException {
         Path attempts = directory.resolve("attempts");
-        assertFails("port 1 is in use", () -> GroveReplica.start(script("echo 'port 1 is in use' | tee -a \"$0\"", attempts)));
+        assertFails(
+                "port 1 is in use",
+                () -> GroveReplica.start(script("echo 'port 1 is in use' | tee -a \"$0\"", attempts)));
         assertEquals(8, Files.readAllLines(attempts).size());
     }
 
@@ -89,6 +94,7 @@ class GroveReplicaTest {
         Path pid = directory.resolve("pid");
         var options = script("echo $$ >\"$0\"; exec sleep 120", pid).withStartTimeout(Duration.ofSeconds(1));
         assertFails("not ready within 1000 ms", () -> GroveReplica.start(options));
-        assertTrue(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).isEmpty());
+        assertTrue(
+                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).isEmpty());
     }
 }

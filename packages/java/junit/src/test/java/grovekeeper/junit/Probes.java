@@ -20,8 +20,15 @@ final class Probes {
         String[] address = connectString.split(":", 2);
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             socket.setSoTimeout(30_000);
-            // The length, protocol version, last zxid, timeout, session ID and password length. The password is all zeros.
-            var request = ByteBuffer.allocate(48).putInt(44).putInt(0).putLong(0).putInt(1).putLong(0).putInt(16);
+            // The length, protocol version, last zxid, timeout, session ID and password length. The password is all
+            // zeros.
+            var request = ByteBuffer.allocate(48)
+                    .putInt(44)
+                    .putInt(0)
+                    .putLong(0)
+                    .putInt(1)
+                    .putLong(0)
+                    .putInt(16);
             socket.getOutputStream().write(request.array());
             var response = new DataInputStream(socket.getInputStream());
             response.skipNBytes(8);
@@ -30,7 +37,12 @@ final class Probes {
     }
 
     static Path dataDirectory(String output) {
-        return Path.of(Pattern.compile("(?m)^ +data +(.+)$").matcher(output).results().findFirst().orElseThrow().group(1));
+        return Path.of(Pattern.compile("(?m)^ +data +(.+)$")
+                .matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 
     static void assertFails(String expected, Executable action) {

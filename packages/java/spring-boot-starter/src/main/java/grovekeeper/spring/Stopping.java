@@ -1,0 +1,30 @@
+package grovekeeper.spring;
+
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+
+/** Stops a lifecycle bean on a thread of its own, so that Spring's timeout per shutdown phase limits the wait. */
+final class Stopping {
+    private Stopping() {}
+
+    interface Work {
+        void run() throws InterruptedException;
+    }
+
+    static CompletableFuture<Void> begin(Work work) {
+        var stopped = new CompletableFuture<Void>();
+        var thread = new Thread(() -> {
+            try {
+                work.run();
+            } catch (InterruptedException e) {
+                LoggerFactory.getLogger(Stopping.class).warn("The shutdown was interrupted", e);
+            } finally {
+                stopped.complete(null);
+            }
+        });
+        thread.setName("grove-stop");
+        thread.setDaemon(true);
+        thread.start();
+        return stopped;
+    }
+}
