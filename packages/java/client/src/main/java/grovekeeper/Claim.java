@@ -229,11 +229,13 @@ sealed class Claim permits ItemClaim, BarrierClaim {
                     return;
                 }
                 Lifecycle.LOG.warn("The release of {} was refused: {}", path, e.getMessage());
-                NANOSECONDS.sleep(Background.RETRY_INTERVAL);
-                refused = refused.plusNanos(Background.RETRY_INTERVAL);
+                // Only a fresh refusal ends the session. After the pause, the client may have acquired locks again.
                 if (refused.compareTo(core.settings.sessionTimeout()) >= 0) {
                     core.session.onEnded(sessionId());
+                    return;
                 }
+                NANOSECONDS.sleep(Background.RETRY_INTERVAL);
+                refused = refused.plusNanos(Background.RETRY_INTERVAL);
             }
         }
     }
