@@ -53,6 +53,7 @@ const long = [
   'clients/examples/nine-faults',
   'clients/grpc/grpc',
   'clients/java',
+  'clients/java-gradle',
   'clients/python',
   'clients/python-servers',
   'integration/backup/repeated-recovery',

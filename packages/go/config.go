@@ -5,12 +5,12 @@ import (
 	"context"
 	"crypto/tls"
 	"log/slog"
-	"net"
-	"net/netip"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"golang.org/x/net/idna"
 )
 
 // Config configures a [Client]. The zero value connects to the cluster that the environment describes.
@@ -68,7 +68,10 @@ type Config struct {
 }
 
 var (
-	hostPattern       = regexp.MustCompile(`^[\w.-]+$`)
+	// schemePattern matches the prefix of a target in gRPC's syntax. In dns:7411, that prefix is a host.
+	schemePattern     = regexp.MustCompile(`^(?:dns:(?:///)?|ipv[46]:)(\d*[^\d/].*)$`)
+	endpointPattern   = regexp.MustCompile(`^(\[[[:xdigit:]:.]+(?:%[\w.-]+)?]|\d*[\pL_.-][\pL\pN_.-]*)(?::(\d{1,5}))?(/.*)?$`)
+	hostProfile       = idna.New(idna.MapForLookup(), idna.StrictDomainName(false), idna.CheckHyphens(false))
 	clusterIDPattern  = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 	credentialPattern = regexp.MustCompile(`(?s)^(?:(?:digest|password):[^:]+:.*|bearer:.+)$`)
 )
@@ -139,19 +142,30 @@ func parseEndpoints(entries []string) (endpoints, suffixes []string, err error) 
 		if entry = strings.TrimSpace(entry); entry == "" {
 			continue
 		}
-		endpoint, suffix, _ := strings.Cut(entry, "/")
-		host, port, splitErr := net.SplitHostPort(endpoint)
-		number, portErr := strconv.ParseUint(port, 10, 16)
-		_, ipErr := netip.ParseAddr(host)
-		if splitErr != nil || portErr != nil || number == 0 || (ipErr != nil && !hostPattern.MatchString(host)) {
+		endpoint, suffix, isValid := parseEndpoint(entry)
+		if !isValid {
 			return nil, nil, newError(ErrBadArguments, "", "invalid endpoint %q; use host:port, for example 127.0.0.1:7411", entry)
 		}
-		endpoints, suffixes = append(endpoints, endpoint), append(suffixes, "/"+suffix)
+		endpoints, suffixes = append(endpoints, endpoint), append(suffixes, suffix)
 	}
 	if len(endpoints) == 0 {
 		return nil, nil, newError(ErrBadArguments, "", "the list of endpoints is empty; add at least one host:port")
 	}
 	return endpoints, suffixes, nil
+}
+
+// parseEndpoint returns an endpoint as host:port, and the path that follows it.
+func parseEndpoint(entry string) (endpoint, suffix string, isValid bool) {
+	parts := endpointPattern.FindStringSubmatch(schemePattern.ReplaceAllString(entry, "$1"))
+	if parts == nil {
+		return "", "", false
+	}
+	host := parts[1]
+	port, err := strconv.ParseUint(cmp.Or(parts[2], "443"), 10, 16)
+	if err == nil && host[0] != '[' {
+		host, err = hostProfile.ToASCII(host)
+	}
+	return host + ":" + strconv.FormatUint(port, 10), cmp.Or(parts[3], "/"), err == nil && port != 0
 }
 
 func fromMillis[T int32 | int64](ms T) time.Duration { return time.Duration(ms) * time.Millisecond }

@@ -25,6 +25,14 @@ func resolveWith(config Config, environment map[string]string) (Config, error) {
 	return config.resolve(func(name string) string { return environment[name] })
 }
 
+func TestEndpointsAreCompleted(t *testing.T) {
+	got, _, err := parseEndpoints([]string{"host/app,[fe80::1%eth0],bücher.example:1,dns:7411,a_1:07411"})
+	want := []string{"host:443", "[fe80::1%eth0]:443", "xn--bcher-kva.example:1", "dns:7411", "a_1:7411"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
+
 func TestInvalidSettingsAreRejected(t *testing.T) {
 	password := func(context.Context) (string, error) { return "hunter2", nil }
 	for name, test := range map[string]struct {
@@ -32,7 +40,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		environment map[string]string
 	}{
 		"empty list":           {config: Config{Endpoints: []string{""}}},
-		"no port":              {config: Config{Endpoints: []string{"host"}}},
+		"only a port":          {config: Config{Endpoints: []string{"7411"}}},
 		"no host":              {config: Config{Endpoints: []string{":7411"}}},
 		"port out of range":    {config: Config{Endpoints: []string{"host:65536"}}},
 		"URL":                  {config: Config{Endpoints: []string{"http://host:7411"}}},
@@ -48,7 +56,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		"malformed file":       {environment: map[string]string{"GROVE_AUTH_FILE": fileWith(t, "bob:hunter2")}},
 		"timeout without unit": {config: Config{SessionTimeout: 10000}},
 		"no scheme":            {environment: map[string]string{"GROVE_AUTH": "bob:hunter2"}},
-		"UTF-16 file":          {environment: map[string]string{"GROVE_AUTH_FILE": fileWith(t, "\xff\xfeb\x00")}},
+		"UTF-16 without a BOM": {environment: map[string]string{"GROVE_AUTH_FILE": fileWith(t, "b\x00")}},
 		"empty file":           {environment: map[string]string{"GROVE_AUTH_FILE": fileWith(t, "\n")}},
 		"CA that is not PEM":   {environment: map[string]string{"GROVE_TLS_CA": fileWith(t, "text")}},
 		"key without cert":     {environment: map[string]string{"GROVE_TLS_KEY": fileWith(t, "hunter2")}},

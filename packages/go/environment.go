@@ -7,7 +7,11 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"unicode"
 	"unicode/utf8"
+
+	encoding "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 const defaultEndpoints = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
@@ -59,7 +63,12 @@ var quotedPattern = regexp.MustCompile(`^(?:"([^"]*)"|'([^']*)')$`)
 
 // unquote removes the whitespace and the pair of quotes that echo and environment files leave around a value.
 func unquote(text string) string {
-	return strings.TrimSpace(quotedPattern.ReplaceAllString(strings.TrimSpace(text), "$1$2"))
+	return trim(quotedPattern.ReplaceAllString(trim(text), "$1$2"))
+}
+
+// trim removes surrounding whitespace, byte order marks and zero-width spaces.
+func trim(text string) string {
+	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 }
 
 // readText returns the content of the file that a setting names, without a byte order mark and surrounding whitespace.
@@ -68,10 +77,11 @@ func readText(variable, file string) (string, error) {
 	if err != nil {
 		return "", newError(ErrBadArguments, "", "cannot read %s", variable).causedBy(err)
 	}
-	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
+	data, _, err = transform.Bytes(encoding.BOMOverride(transform.Nop), data)
+	if err != nil || !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
 		return "", newError(ErrBadArguments, "", "%s: %s is not UTF-8 text; convert PKCS #12 to PEM with `openssl pkcs12 -nodes`, or else save it as UTF-8", variable, file)
 	}
-	text := strings.TrimSpace(strings.TrimPrefix(string(data), "\ufeff"))
+	text := trim(string(data))
 	if text == "" {
 		return "", newError(ErrBadArguments, "", "%s: %s is empty", variable, file)
 	}

@@ -4,8 +4,12 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"os"
+	"regexp"
 	"slices"
 )
+
+// lineBreakPattern matches any line break with the indentation around it, which the PEM decoder rejects.
+var lineBreakPattern = regexp.MustCompile(`[ \t]*(?:\r\n?|\n)[ \t]*`)
 
 // TLSFiles names PEM files, which the client reads again for each new connection. While they are unreadable or do not
 // match, as during a renewal, their last valid content stays in use. Every field is optional.
@@ -27,7 +31,7 @@ func (f TLSFiles) load(caName, certName, keyName string) (*tls.Config, error) {
 			if err != nil {
 				return nil, err
 			}
-			pem[name] = []byte(text)
+			pem[name] = []byte(lineBreakPattern.ReplaceAllString(text, "\n"))
 		}
 	}
 	config := &tls.Config{ServerName: f.ServerName}

@@ -1,7 +1,7 @@
 /** Runs the Java client in a Spring Boot application and on virtual threads. */
 import { execFile, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../cluster/grove-cluster';
@@ -10,7 +10,7 @@ import { ServerProcess } from '../cluster/server-process';
 import { FatalProbeError, until } from '../cluster/until';
 import { runBuildCommand } from './build-cache';
 import { QUICK_JVM } from './conformance/java-driver';
-import { javaLibrary } from './java-library';
+import { installJavaLibrary, javaLibrary } from './java-library';
 
 jest.setTimeout(300_000);
 
@@ -40,39 +40,18 @@ function javaWithVirtualThreads(): string | undefined {
 
 /** Builds the application in `directory`, with the POM of the guide's Spring example. Returns the path of its executable jar. */
 function buildSpringApplication(directory: string): string {
-  const clientPom = read(repositoryRoot, 'packages', 'java', 'client', 'pom.xml');
+  const { repository, version } = installJavaLibrary(join(directory, 'repository'));
   const applicationPom = read(PROGRAMS, 'guide', 'pom.xml');
-  const [version] = /<version>.*<\/version>/.exec(clientPom) ?? [''];
   const [, bootVersion = ''] = /spring-boot-dependencies<\/artifactId>\s*(<version>.*<\/version>)/.exec(applicationPom) ?? [];
-  const dependency = `<dependency><groupId>grovekeeper</groupId><artifactId>grove-client</artifactId>${version}</dependency>`;
+  const dependency = `<dependency><groupId>grovekeeper</groupId><artifactId>grove-client</artifactId><version>${version}</version></dependency>`;
   const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${bootVersion}
     <executions><execution><goals><goal>repackage</goal></goals></execution></executions></plugin>`;
-  const files = {
-    'pom.xml': `<project>
-      <modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>build</artifactId><version>1</version>
-      <packaging>pom</packaging><modules><module>client</module><module>application</module></modules>
-    </project>`,
-    // This module has the client's run-time dependencies, and packs the classes that are already compiled.
-    'client/pom.xml': clientPom
-      .replace(/<build>[^]*<\/(build|profiles)>/, '')
-      .replaceAll(/<dependency>[^]*?<\/dependency>/g, (xml) => (xml.includes('<scope>test') ? '' : xml)),
-    'application/pom.xml': applicationPom
-      .replace("<!-- the guide's dependencies -->", dependency)
-      .replace("<!-- the guide's plugin -->", plugin),
-  };
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, file)), { recursive: true });
-    writeFileSync(join(directory, file), text);
-  }
-  cpSync(join(PROGRAMS, 'spring-boot'), join(directory, 'application', 'src', 'main', 'java', 'example'), { recursive: true });
-
-  const jars = dirname(classPath.split(':').find((entry) => entry.endsWith('*')) ?? '');
-  const clientJar = join(jars, readdirSync(jars).find((name) => name.startsWith('grove-client-')) ?? '');
-  const classes = join(directory, 'client', 'target', 'classes');
-  mkdirSync(classes, { recursive: true });
-  const failure =
-    runBuildCommand('jar', ['--extract', '--file', clientJar], classes) ??
-    runBuildCommand('mvn', ['--batch-mode', '--quiet', '-Dmaven.test.skip', 'package'], directory, { MAVEN_OPTS: QUICK_JVM.join(' ') });
+  const project = join(directory, 'application');
+  cpSync(join(PROGRAMS, 'spring-boot'), join(project, 'src', 'main', 'java', 'example'), { recursive: true });
+  const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace("<!-- the guide's plugin -->", plugin);
+  writeFileSync(join(project, 'pom.xml'), pom);
+  const args = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repository}`, '-Dmaven.test.skip', 'package'];
+  const failure = runBuildCommand('mvn', args, project, { MAVEN_OPTS: QUICK_JVM.join(' ') });
   if (failure !== null) throw new Error(failure);
   return join(directory, 'application', 'target', 'grove-guide-example-1.jar');
 }

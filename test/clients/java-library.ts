@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import type { ClassPath } from '../cluster/zookeeper-jars';
 import { compiledJava } from './compiled-java';
@@ -25,4 +26,24 @@ export function compiledWithJavaLibrary(name: string, sources: readonly string[]
   const compiled = compiledJava(`${name}-${version}`, sources, library.classPath);
   if ('missing' in compiled) throw new Error(compiled.missing);
   return compiled;
+}
+
+export type InstalledLibrary = Readonly<Record<'repository' | 'version' | 'jar' | 'pom', string>>;
+
+/** Creates a local Maven repository that has the Java client, and shares all other downloads with the user's repository. */
+export function installJavaLibrary(repository: string): InstalledLibrary {
+  const library = javaLibrary();
+  if ('missing' in library) throw new Error(library.missing);
+  const build = dirname(library.classPath.split(':')[0] ?? '');
+  const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
+  const install = (source: string, name: string, extension: string): string => {
+    const file = join(repository, 'grovekeeper', name, version, `${name}-${version}.${extension}`);
+    cpSync(source, file);
+    return file;
+  };
+  install(join(repositoryRoot, 'packages', 'java', 'pom.xml'), 'grove-java', 'pom');
+  const shared = join(homedir(), '.m2', 'repository');
+  for (const group of readdirSync(shared)) if (group !== 'grovekeeper') symlinkSync(join(shared, group), join(repository, group));
+  const jar = install(join(build, 'dependency', `grove-client-${version}.jar`), 'grove-client', 'jar');
+  return { repository, version, jar, pom: install(join(build, 'grove-client.pom'), 'grove-client', 'pom') };
 }

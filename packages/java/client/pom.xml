@@ -153,6 +153,10 @@
               <excludes>
                 <exclude>**/netty/channel/epoll/**</exclude>
                 <exclude>**/netty/internal/tcnative/**</exclude>
+                <!-- These unused codecs contain code under further licenses. -->
+                <exclude>**/netty/handler/codec/compression/**</exclude>
+                <exclude>**/netty/handler/codec/http/websocketx/**</exclude>
+                <exclude>**/netty/handler/codec/spdy/**</exclude>
               </excludes>
             </filter>
             <filter>

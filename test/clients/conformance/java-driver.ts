@@ -47,6 +47,7 @@ export function buildJavaDriver(output: string): { readonly classPath: string } 
       const failure = runBuildCommand('mvn', args, work, { MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} ${QUICK_JVM.join(' ')}` });
       if (failure?.includes('COMPILATION ERROR') === true) throw new Error(failure);
       if (failure !== null) return { missing: failure };
+      cpSync(join(work, 'packages/java/client/dependency-reduced-pom.xml'), join(work, DRIVER, 'target', 'grove-client.pom'));
       if (!existsSync(target)) renameSync(join(work, DRIVER, 'target'), target);
     } finally {
       rmSync(work, { recursive: true, force: true });

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import logging
 import os
 import re
@@ -21,7 +22,10 @@ Credential = tuple[str, str]
 CredentialSource = Callable[[], list[Credential]]
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
-_ENDPOINT = re.compile(r"(?:\[[0-9a-fA-F:.]+\]|(?!\d+:)[\w.-]+):(\d{1,5})", re.ASCII)
+_SCHEME = re.compile(r"^(dns:(///)?|ipv[46]:)(?!\d+(/|$))")
+"""The prefix of a target in gRPC's syntax. In `dns:7411`, it is a host."""
+_ENDPOINT = re.compile(r"(\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|(?!\d+(?::|$))[\w.-]+)(?::([0-9]{1,5}))?")
+_PADDING = re.compile(r"^[\s\ufeff\u200b]+|[\s\ufeff\u200b]+$")
 _CHROOT = re.compile(r"(/(?!\.\.?(/|\Z))[^/\x00-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\U0010ffff]+)+")
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _CREDENTIAL = re.compile(r"(?:password|digest):[^:]+:.*|bearer:.+", re.DOTALL)
@@ -155,11 +159,11 @@ def _parse_endpoints(endpoints: str | Iterable[str]) -> tuple[list[str], list[st
         raise ValueError("endpoints is empty; pass at least one host:port")
     addresses, suffixes = [], []
     for part in parts:
-        address, slash, path = part.partition("/")
+        address, slash, path = _SCHEME.sub("", part).partition("/")
         match = _ENDPOINT.fullmatch(address)
-        if match is None or not 0 < int(match[1]) < 65536:
+        if match is None or not 0 < (port := int(match[2] or 443)) < 65536:
             raise ValueError(f"{part!r} is not a valid endpoint; use host:port, for example 127.0.0.1:7411")
-        addresses.append(address)
+        addresses.append(f"{match[1] if match[1].isascii() else match[1].encode('idna').decode()}:{port}")
         suffixes.append(slash + path)
     return list(dict.fromkeys(addresses)), suffixes
 
@@ -260,19 +264,21 @@ def _load_pem(name: str, source: File | bytes | None, label: bytes) -> bytes | N
     pem = source if isinstance(source, bytes) else _read_text(source).encode()
     if label + b"-----" not in pem or re.search(rb"BEGIN ENCRYPTED|4,ENCRYPTED", pem):
         raise ValueError(f"the TLS {name} contains no unencrypted PEM {label.decode().lower()}")
-    return pem + b"\n"
+    return re.sub(rb"[ \t]*(?:\r\n?|\n)[ \t]*", b"\n", pem) + b"\n"
 
 
 def _unquote(text: str) -> str:
     """Removes the whitespace and the pair of quotes that `echo` and environment files leave around a value."""
-    bare = text.strip()
-    return bare[1:-1].strip() if re.fullmatch("\"[^\"]*\"|'[^']*'", bare) else bare
+    bare = _PADDING.sub("", text)
+    return _PADDING.sub("", bare[1:-1]) if re.fullmatch("\"[^\"]*\"|'[^']*'", bare) else bare
 
 
 def _read_text(file: File) -> str:
-    """Reads a UTF-8 file without its byte order mark and surrounding whitespace."""
+    """Reads UTF-8, or UTF-16 with a byte order mark, without that mark and surrounding whitespace."""
+    data = Path(file).read_bytes()
+    encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8"
     try:
-        text = Path(file).read_bytes().decode("utf-8-sig").strip()
+        text = _PADDING.sub("", data.decode(encoding))
     except UnicodeDecodeError:
         remedy = "convert PKCS #12 to PEM with `openssl pkcs12 -nodes`, or else save it as UTF-8"
         raise ValueError(f"{file} is not a text file; {remedy}") from None

@@ -122,8 +122,8 @@ export class TestAuthority {
     ca: Buffer = this.cert,
     validity: Validity = {},
     hosts: readonly string[] = ['127.0.0.1', 'localhost'],
+    { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' }),
   ): Tls & { readonly ca: Buffer } {
-    const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     return {
       cert: certificate(subject, publicKey, { name: this.subject, key: this.keys.privateKey }, hosts, validity),
       key: Buffer.from(privateKey.export({ type: 'pkcs8', format: 'pem' })),

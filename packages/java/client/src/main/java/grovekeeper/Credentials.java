@@ -93,16 +93,28 @@ final class Credentials {
         }
     }
 
+    /** The messages omit the line, which is a secret. */
+    static String check(String origin, String line) {
+        if (line.matches("(?s)password:[^:]+:.+|digest:[^:]+:.*|bearer:[!-~]+")) {
+            return line;
+        }
+        String remedy = "use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN";
+        if (line.startsWith("bearer:")) {
+            remedy = "pass only the token, without spaces or the word Bearer";
+        } else if (line.matches("password:[^:]+:")) {
+            remedy = "pass the user's password";
+        } else if (origin.equals("GROVE_AUTH")) {
+            remedy += ". Spaces separate credentials, so use GROVE_AUTH_FILE for a password that has spaces";
+        }
+        throw new IllegalArgumentException(origin + " is empty or malformed; " + remedy);
+    }
+
     static Login encode(List<String> texts) {
         var options = CallOptions.newBuilder();
         String authorization = null;
         for (String line :
                 String.join("\n", texts).lines().filter(each -> !each.isEmpty()).toList()) {
-            if (!line.matches("(?s)(password|digest):[^:]+:.+|bearer:[!-~]+")) {
-                // The message omits the line, which is a secret.
-                throw new IllegalArgumentException(
-                        "a credential is empty or malformed; use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN");
-            }
+            check("a credential", line);
             String[] parts = line.split(":", 2);
             options.addCredentialsBuilder().setScheme(parts[0]).setCredential(ByteString.copyFromUtf8(parts[1]));
             authorization = switch (parts[0]) {

@@ -6,14 +6,15 @@ import grove.v1.Coordination.GetServerInfoRequest;
 import grove.v1.Coordination.GetServerInfoResponse;
 import grove.v1.CoordinationServiceGrpc;
 import grovekeeper.GroveException.Code;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.Metadata;
+import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.*;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Opens connections, and makes sure that they lead to the client's cluster. */
@@ -35,8 +36,13 @@ final class Dialer {
     final AtomicInteger featureLevel = new AtomicInteger();
 
     private final String clientName;
-    /** The number of dials per endpoint, which selects one of its host's addresses. */
-    private final AtomicIntegerArray dials;
+    /** One for each endpoint. */
+    private final List<Resolver> resolvers;
+
+    static {
+        // A tool that merges or shrinks jars may drop the service file that names this class.
+        LoadBalancerRegistry.getDefaultRegistry().register(new PickFirstLoadBalancerProvider());
+    }
 
     Dialer(Settings settings) {
         endpoints = settings.endpoints();
@@ -45,7 +51,7 @@ final class Dialer {
         credentials = new Credentials(settings.credentials(), lifecycle);
         clusterId = new AtomicReference<>(settings.clusterId());
         clientName = URLEncoder.encode(settings.clientName(), UTF_8).replace("+", "%20");
-        dials = new AtomicIntegerArray(endpoints.size());
+        resolvers = endpoints.stream().map(each -> new Resolver(each, lifecycle.workers)).toList();
     }
 
     private static Metadata.Key<String> key(String name) {
@@ -64,27 +70,25 @@ final class Dialer {
         return headers;
     }
 
-    static InetSocketAddress parse(String endpoint) {
-        int colon = endpoint.lastIndexOf(':');
-        return InetSocketAddress.createUnresolved(
-                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
-    }
-
     /** Completes once the replica has responded, because a frozen one still accepts TCP connections. Can be cancelled. */
     CompletableFuture<Connection> dial(int endpoint, long tick) {
         var result = new CompletableFuture<Connection>();
         lifecycle.workers.execute(() -> {
             Connection connection = null;
             try {
-                connection = new Connection(this, endpoint, tick, channelTo(endpoint));
+                var deadline = new Deadline(DIAL_TIMEOUT, false, result::isDone);
+                InetSocketAddress address = resolvers.get(endpoint).next(deadline);
+                followMove(endpoint, tick, address, result);
+                connection = new Connection(this, endpoint, tick, channelTo(endpoint, address));
                 var method = CoordinationServiceGrpc.getGetServerInfoMethod();
                 var rpc = new Rpc<>(connection, method, GetServerInfoRequest.getDefaultInstance(), null, failure -> {});
-                verify(rpc.next(new Deadline(DIAL_TIMEOUT, false, result::isDone), Long.MAX_VALUE));
+                verify(rpc.next(deadline, Long.MAX_VALUE));
                 connection.onEstablished();
                 connection = result.complete(connection) ? null : connection;
-            } catch (UnknownHostException | InterruptedException | RuntimeException e) {
-                result.completeExceptionally(
-                        e instanceof GroveException ? e : GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
+            } catch (GroveException e) {
+                result.completeExceptionally(GroveException.of(Mistakes.explain(e.failure, endpoints.get(endpoint))));
+            } catch (InterruptedException | RuntimeException | Error e) {
+                result.completeExceptionally(GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
             } finally {
                 if (connection != null) {
                     connection.abandon("the connection is not needed");
@@ -92,6 +96,25 @@ final class Dialer {
             }
         });
         return result;
+    }
+
+    /** The old address of a replica may be silent. While a dial waits for it, the new address is dialed as soon as it is known. */
+    private void followMove(int endpoint, long tick, InetSocketAddress address, CompletableFuture<Connection> result) {
+        lifecycle.onEventLoop(Deadline.TICK, () -> {
+            if (result.isDone()) {
+                return;
+            } else if (!resolvers.get(endpoint).hasLeft(address)) {
+                followMove(endpoint, tick, address, result);
+                return;
+            }
+            var moved = dial(endpoint, tick);
+            moved.thenAccept(connection -> {
+                if (!result.complete(connection)) {
+                    connection.abandon("the connection is not needed");
+                }
+            });
+            result.whenComplete((connection, error) -> moved.cancel(false));
+        });
     }
 
     /** Adopts the first cluster ID, and rejects others. A replica reports none until it has caught up. */
@@ -106,12 +129,10 @@ final class Dialer {
         featureLevel.accumulateAndGet(info.getFeatureLevel(), Math::max);
     }
 
-    private NettyChannelBuilder channelTo(int endpoint) throws UnknownHostException {
-        InetSocketAddress name = parse(endpoints.get(endpoint));
-        InetAddress[] addresses = InetAddress.getAllByName(name.getHostString());
-        InetAddress address = addresses[Math.floorMod(dials.getAndIncrement(endpoint), addresses.length)];
-        var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(address, name.getPort()))
-                .overrideAuthority(tls == null || tls.serverName.isEmpty() ? endpoints.get(endpoint) : tls.serverName)
+    private NettyChannelBuilder channelTo(int endpoint, InetSocketAddress address) {
+        String name = endpoints.get(endpoint);
+        var builder = NettyChannelBuilder.forAddress(address)
+                .overrideAuthority(tls == null ? name : tls.authority(name))
                 .eventLoopGroup(lifecycle.eventLoop)
                 .offloadExecutor(lifecycle.workers)
                 .directExecutor()

@@ -21,8 +21,10 @@ final class Lifecycle {
     /** How long a close waits for the cluster. Anything that is not released by then expires with its session. */
     static final Duration CLOSE_WAIT = Duration.ofSeconds(3);
 
-    /** Runs network I/O and timers. It never blocks, and never runs application code. */
-    /** Belongs to no group. A group would report the loop's end on a thread that delays the JVM's exit by a second. */
+    /**
+     * Runs network I/O and timers. It never blocks, and never runs application code. It belongs to no group, which would report
+     * the loop's end on a thread that delays the JVM's exit by a second.
+     */
     final EventLoop eventLoop =
             new SingleThreadIoEventLoop(null, new DefaultThreadFactory("grove-io", true), NioIoHandler.newFactory());
 

@@ -1,42 +1,54 @@
 package grovekeeper;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import grovekeeper.TextFiles.Source;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.*;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.security.*;
-import java.security.cert.*;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /** The TLS settings. Their PEM files are read again for each connection, so a renewed certificate needs no restart. */
 final class Tls {
-    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([\\w\\s+/=]+)-----END");
-
-    final String serverName;
-
-    private final Supplier<String> ca;
-    private final Supplier<String> certificate;
-    private final Supplier<String> key;
+    private final String serverName;
+    private final Source ca;
+    private final Source certificate;
+    private final Source key;
     private volatile SslContext lastValid;
+    private volatile X509Certificate lastCertificate;
 
     /** A null CA selects the JVM's trust store. The certificate and its key are both null or both set. */
-    Tls(Supplier<String> ca, Supplier<String> certificate, Supplier<String> key, String serverName) {
+    Tls(Source ca, Source certificate, Source key, String serverName) {
         this.ca = ca;
         this.certificate = certificate;
         this.key = key;
         this.serverName = serverName;
+        if (ca == null) {
+            checkTrustStore();
+        }
         lastValid = load();
     }
 
-    boolean hasCertificate() {
-        return certificate != null;
+    /** Returns the client certificate, or null. */
+    X509Certificate certificate() {
+        return lastCertificate;
+    }
+
+    /** Returns the name that the certificate of an endpoint must have, in the syntax of an authority. */
+    String authority(String endpoint) {
+        String name = serverName.isEmpty() ? endpoint : serverName;
+        name = name.matches("[^\\[]*:.*:.*") ? "[" + name + "]" : name;
+        // A certificate has neither the zone of an IPv6 address nor the final dot of a name.
+        return name.replaceFirst("%.*]", "]").replaceFirst("\\.(?=:\\d+$|$)", "");
+    }
+
+    /** Describes the CAs that the client trusts. */
+    String trusted() {
+        return ca == null ? "the JVM's trust store" : ca.label();
     }
 
     SslContext context() {
@@ -49,68 +61,41 @@ final class Tls {
     }
 
     private SslContext load() {
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        if (ca != null) {
+            builder.trustManager(Pem.certificates(ca));
+        }
+        if (certificate != null) {
+            X509Certificate[] chain = Pem.certificates(certificate);
+            builder.keyManager(Pem.privateKey(key, chain[0]), chain);
+            lastCertificate = chain[0];
+        }
         try {
-            var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (ca != null) {
-                builder.trustManager(certificates(ca.get()));
-            }
-            if (certificate != null) {
-                X509Certificate[] chain = certificates(certificate.get());
-                builder.keyManager(privateKey(key.get(), chain[0].getPublicKey()), chain);
-            }
             return builder.build();
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "invalid TLS file (" + e.getMessage()
-                            + "); use PEM certificates, and the unencrypted PEM key that matches the client certificate",
-                    e);
+                    "cannot use the TLS files (" + e.getCause() + "); list the client certificate first, and then its issuers", e);
         }
     }
 
-    private static X509Certificate[] certificates(String pem) throws CertificateException {
-        var all = CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)));
-        return all.stream().map(X509Certificate.class::cast).toArray(X509Certificate[]::new);
-    }
-
-    private static PrivateKey privateKey(String pem, PublicKey publicKey) throws GeneralSecurityException {
-        var match = KEY.matcher(pem);
-        if (!match.find()) {
-            throw new InvalidKeyException("no private key found");
+    /** The JVM would report these mistakes only as a failed handshake. */
+    private static void checkTrustStore() {
+        String file = System.getProperty("javax.net.ssl.trustStore");
+        String store = "the JVM's trust store" + (file == null ? "" : " " + file);
+        String remedy = "; set tlsCa, or correct javax.net.ssl.trustStore and javax.net.ssl.trustStorePassword";
+        if (file != null && !file.equals("NONE") && !Files.isReadable(Path.of(file))) {
+            throw new IllegalArgumentException(store + " is missing or unreadable" + remedy);
         }
-        byte[] der = Base64.getMimeDecoder().decode(match.group(2));
-        String algorithm = publicKey.getAlgorithm();
-        var spec = new PKCS8EncodedKeySpec(match.group(1) == null ? der : toPkcs8(der, publicKey));
-        PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(spec);
-        // During a renewal, one of the two files can be newer than the other.
-        var signature = Signature.getInstance(
-                algorithm.matches("RSA|EC") ? "SHA256with" + algorithm.replace("EC", "ECDSA") : algorithm);
-        signature.initSign(key);
-        byte[] signed = signature.sign();
-        signature.initVerify(publicKey);
-        if (!signature.verify(signed)) {
-            throw new InvalidKeyException("the key belongs to another certificate");
+        try {
+            var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init((KeyStore) null);
+            if (factory.getTrustManagers()[0] instanceof X509TrustManager manager
+                    && manager.getAcceptedIssuers().length == 0) {
+                throw new IllegalArgumentException(store + " has no certificates, or needs a password" + remedy);
+            }
+        } catch (GeneralSecurityException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IllegalArgumentException(store + " cannot be loaded (" + cause + ")" + remedy, e);
         }
-        return key;
-    }
-
-    /** The JDK reads only PKCS #8, which wraps OpenSSL's traditional formats together with the public key's algorithm. */
-    private static byte[] toPkcs8(byte[] key, PublicKey publicKey) {
-        byte[] info = publicKey.getEncoded();
-        int start = 2 + (info[1] < 0 ? info[1] & 0x7f : 0);
-        byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
-        return element(0x30, element(0x02, new byte[] {0}), algorithm, element(0x04, key));
-    }
-
-    /** Encodes a DER element of less than 64 KiB. */
-    private static byte[] element(int tag, byte[]... parts) {
-        int size = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-        int[] head = size < 128
-                ? new int[] {tag, size}
-                : size < 256 ? new int[] {tag, 0x81, size} : new int[] {tag, 0x82, size >> 8, size};
-        var der = new ByteArrayOutputStream();
-        Arrays.stream(head).forEach(der::write);
-        Arrays.stream(parts).forEach(der::writeBytes);
-        return der.toByteArray();
     }
 }

@@ -33,7 +33,19 @@ class GroveBuilderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        GROVE_ENDPOINTS  | host              | use host:port
+        GROVE_ENDPOINTS  | 7411              | use host:port
+        GROVE_ENDPOINTS  | a:1 b:2           | commas between
+        GROVE_ENDPOINTS  | a..b:1            | use host:port
+        GROVE_ENDPOINTS  | unix:/run/grove   | use host:port
+        GROVE_ENDPOINTS  | ann:secret@a:1    | "...@a:1"
+        GROVE_AUTH       | password:a:b c    | use GROVE_AUTH_FILE
+        GROVE_AUTH       | password:a:\uFFFD | LC_ALL
+        GROVE_AUTH_FILE  | pom.xml           | a line of GROVE_AUTH_FILE: pom.xml
+        GROVE_AUTH_FILE  | password:a:b      | content of a file
+        GROVE_TLS_CA     | src               | it is a directory
+        GROVE_TLS_CA     | classpath:ca.pem  | not expanded
+        GROVE_TLS_SERVER_NAME | https://a    | one host name
+        GROVE_TLS_SERVER_NAME | grove_1      | underscore
         GROVE_ENDPOINTS  | host:65536        | use host:port
         GROVE_ENDPOINTS  | http://host:7411  | use host:port
         GROVE_ENDPOINTS  | ,                 | empty
@@ -57,9 +69,18 @@ class GroveBuilderTest {
         var builder = new GroveBuilder(Map.of());
         assertRejected("sessionTimeout", () -> builder.sessionTimeout(Duration.ZERO));
         assertRejected("retryTimeout", () -> builder.retryTimeout(Duration.ofSeconds(-1)));
+        assertRejected("an endpoint is null", () -> builder.endpoints((String) null));
+        assertRejected("tlsCa: cannot read", new GroveBuilder(Map.of()).tlsCa(Path.of("missing"))::settings);
         assertRejected("without a colon", () -> builder.password("a:b", "secret"));
         assertRejected("empty or malformed", () -> builder.password("ann", ""));
         assertRejected("empty or malformed", () -> builder.token("two words"));
+    }
+
+    @Test
+    void completesEndpoints() {
+        assertEquals(
+                List.of("host:443", "[fe80::1%eth0]:443", "xn--bcher-kva.example:1", "dns:7411", "a_1:7411"),
+                Endpoints.parse("host/app,[fe80::1%eth0],bücher.example:1,dns:7411,a_1:07411").addresses());
     }
 
     @Test

@@ -20,7 +20,7 @@ final class Relay implements AutoCloseable {
     }
 
     Relay(List<String> replica) throws IOException {
-        var target = Dialer.parse(replica.get(0));
+        var target = Endpoints.split(replica.get(0));
         start(() -> {
             while (true) {
                 Socket client = listener.accept();
