@@ -38,6 +38,11 @@ jobs:
       - name: Install the emulator for the arm64 archive
         if: contains(matrix.command, 'test:long')
         run: apt-get install -qq -y --no-install-recommends qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross
+      - name: Install Gradle
+        if: contains(matrix.command, 'test:long')
+        run: |
+          micromamba create --quiet --yes --no-deps --prefix /usr/local/lib/grove-gradle --channel conda-forge gradle=9
+          echo /usr/local/lib/grove-gradle/bin >>"$GITHUB_PATH"
       - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -90,10 +90,12 @@ const hasTools = spawnSync('sh', ['-c', toolChecks]).status === 0;
       );
       expect(libraries(`grovekeeper-client-${version}.tgz`)).not.toContain('generic/RocksDB');
       expect(libraries(wheel)).toEqual(['pypi/grpcio', 'pypi/protobuf']);
-      expect(dependencies.find(({ ref }) => ref === `${javaClient}.jar`)?.dependsOn.map((url) => url.replace(/@[\d.]+$/, ''))).toEqual(
-        ['io.grpc/grpc-netty-shaded', 'io.grpc/grpc-protobuf', 'io.grpc/grpc-stub', 'org.slf4j/slf4j-api'].map(
-          (name) => `pkg:maven/${name}`,
-        ),
+      const maven = (...names: readonly string[]): unknown => expect.arrayContaining(names.map((name) => `maven/${name}`));
+      expect(libraries(`${javaClient}.jar`)).toEqual(
+        maven('io.grpc/grpc-core', 'io.netty/netty-codec-http2', 'com.google.protobuf/protobuf-java', 'org.slf4j/slf4j-api'),
+      );
+      expect(libraries(`grove-spring-boot-starter-${version}.jar`)).toEqual(
+        maven('grovekeeper/grove-client', 'org.springframework.boot/spring-boot-starter'),
       );
       expect(libraries(`go/${goModule}/@v/v${version}.zip`)).toContain('golang/google.golang.org/grpc');
     });
@@ -145,8 +147,11 @@ print(grovekeeper.__version__, m.distribution('grovekeeper').read_text('licenses
     test('has a Java client that Maven installs, and with which a program takes a lock', async () => {
       // In an empty repository, a reference to an unpublished artifact cannot be resolved.
       const maven = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${join(project, 'repository')}`];
-      const [install = ''] = /^mvn install:install-file .*/m.exec(read(repositoryRoot, 'docs', 'contributing.md')) ?? [];
-      run(release, [...install.replaceAll('VERSION', version).split(' '), ...maven]);
+      const [install = ''] = /^mvn install:install-file [^`]*/m.exec(read(repositoryRoot, 'docs', 'contributing.md')) ?? [];
+      run(release, ['sh', '-ec', install.replaceAll('VERSION', version).replaceAll('mvn ', `mvn ${maven.join(' ')} `)]);
+      expect(readdirSync(join(project, 'repository', 'grovekeeper')).sort()).toEqual(
+        ['client', 'java', 'junit', 'spring-boot-starter'].map((name) => `grove-${name}`),
+      );
       const program = `class Main {
       public static void main(String[] args) throws Exception {
         try (var grove = grovekeeper.GroveClient.connect(args); var lock = grove.lock("/lock")) {
@@ -166,7 +171,8 @@ print(grovekeeper.__version__, m.distribution('grovekeeper').read_text('licenses
       }
 
       const installed = join(project, 'repository', 'grovekeeper', 'grove-client', version, javaClient);
-      run(project, ['jar', '--extract', '--file', `${installed}.jar`, 'META-INF/LICENSE']);
+      run(project, ['jar', '--extract', '--file', `${installed}.jar`, 'META-INF/LICENSE', 'META-INF/THIRD-PARTY-NOTICES']);
+      expect(read(project, 'META-INF', 'THIRD-PARTY-NOTICES')).toContain('Copyright 2014 The Netty Project');
       expect(read(project, 'META-INF', 'LICENSE')).toBe(license);
       expect(run(project, ['jar', '--list', '--file', `${installed}-sources.jar`]).split('\n')).toEqual(
         expect.arrayContaining(['META-INF/LICENSE', 'grovekeeper/GroveClient.java', 'grove/v1/RecipeServiceGrpc.java']),

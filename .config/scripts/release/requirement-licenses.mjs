@@ -9,11 +9,18 @@ const licenses = new Map([
   ['google.golang.org/grpc', 'Apache-2.0'],
   ['google.golang.org/protobuf', 'BSD-3-Clause'],
   ['grpcio', 'Apache-2.0'],
-  ['io.grpc/grpc-netty-shaded', 'Apache-2.0'],
-  ['io.grpc/grpc-protobuf', 'Apache-2.0'],
-  ['io.grpc/grpc-stub', 'Apache-2.0'],
-  ['org.slf4j/slf4j-api', 'MIT'],
   ['protobuf', 'BSD-3-Clause'],
+  // Maven's libraries are listed by their group.
+  ['com.google.api.grpc', 'Apache-2.0'],
+  ['com.google.code.gson', 'Apache-2.0'],
+  ['com.google.guava', 'Apache-2.0'],
+  ['com.google.protobuf', 'BSD-3-Clause'],
+  ['grovekeeper', 'Apache-2.0'],
+  ['io.grpc', 'Apache-2.0'],
+  ['io.netty', 'Apache-2.0'],
+  ['io.perfmark', 'Apache-2.0'],
+  ['org.slf4j', 'MIT'],
+  ['org.springframework.boot', 'Apache-2.0'],
 ]);
 
 /** @type {(name: string) => string} */

@@ -154,6 +154,9 @@ public final class GroveBuilder {
         if (!values.containsKey("GROVE_ENDPOINTS")) {
             environment.forEach((name, value) -> all.put(name, TextFiles.unquote(value)));
             all.values().removeIf(String::isEmpty);
+            all.forEach((name, value) -> check(
+                    !name.startsWith("GROVE_") || value.indexOf('\uFFFD') < 0,
+                    "Java cannot decode " + name + " in this locale; set LC_ALL=C.UTF-8"));
         }
         all.putAll(values);
         Set<String> roots = new TreeSet<>(Set.of(all.getOrDefault("GROVE_CHROOT", "")));
@@ -204,9 +207,6 @@ public final class GroveBuilder {
         List<Source> sources = new ArrayList<>();
         if (all.containsKey("GROVE_AUTH")) {
             String text = all.get("GROVE_AUTH");
-            check(
-                    text.indexOf('\uFFFD') < 0,
-                    "Java cannot decode GROVE_AUTH in this locale; set LC_ALL=C.UTF-8, or use GROVE_AUTH_FILE");
             String lines = checkEach("GROVE_AUTH", Stream.of(text.split("\\s+")));
             sources.add(new Source(() -> lines, false, false));
         }
