@@ -138,7 +138,14 @@ exports.areas = [
   {
     name: 'the Java client',
     paths: /packages\/java\/client\//,
-    tests: [...failover, 'clients/java-package', 'clients/java-hosts', 'clients/java-late-writes', 'clients/java-packaging', 'clients/java-moved-replica'],
+    tests: [
+      ...failover,
+      'clients/java-package',
+      'clients/java-hosts',
+      'clients/java-late-writes',
+      'clients/java-packaging',
+      'clients/java-moved-replica',
+    ],
   },
   {
     name: 'the Spring Boot starter',

@@ -68,9 +68,7 @@ type Config struct {
 }
 
 var (
-	// schemePattern matches the prefix of a target in gRPC's syntax. In dns:7411, that prefix is a host.
-	schemePattern     = regexp.MustCompile(`^(?:dns:(?:///)?|ipv[46]:)(\d*[^\d/].*)$`)
-	endpointPattern   = regexp.MustCompile(`^(\[[[:xdigit:]:.]+(?:%[\w.-]+)?]|\d*[\pL_.-][\pL\pN_.-]*)(?::(\d{1,5}))?(/.*)?$`)
+	endpointPattern   = regexp.MustCompile(`^(\[[[:xdigit:]:.]+(?:%[\w.-]+)?]|\d*[\pL_.-][\pL\pN_.-]*):(\d{1,5})(/.*)?$`)
 	hostProfile       = idna.New(idna.MapForLookup(), idna.StrictDomainName(false), idna.CheckHyphens(false))
 	clusterIDPattern  = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 	credentialPattern = regexp.MustCompile(`(?s)^(?:(?:digest|password):[^:]+:.*|bearer:.+)$`)
@@ -156,12 +154,12 @@ func parseEndpoints(entries []string) (endpoints, suffixes []string, err error) 
 
 // parseEndpoint returns an endpoint as host:port, and the path that follows it.
 func parseEndpoint(entry string) (endpoint, suffix string, isValid bool) {
-	parts := endpointPattern.FindStringSubmatch(schemePattern.ReplaceAllString(entry, "$1"))
+	parts := endpointPattern.FindStringSubmatch(entry)
 	if parts == nil {
 		return "", "", false
 	}
 	host := parts[1]
-	port, err := strconv.ParseUint(cmp.Or(parts[2], "443"), 10, 16)
+	port, err := strconv.ParseUint(parts[2], 10, 16)
 	if err == nil && host[0] != '[' {
 		host, err = hostProfile.ToASCII(host)
 	}

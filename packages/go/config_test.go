@@ -25,9 +25,9 @@ func resolveWith(config Config, environment map[string]string) (Config, error) {
 	return config.resolve(func(name string) string { return environment[name] })
 }
 
-func TestEndpointsAreCompleted(t *testing.T) {
-	got, _, err := parseEndpoints([]string{"host/app,[fe80::1%eth0],bücher.example:1,dns:7411,a_1:07411"})
-	want := []string{"host:443", "[fe80::1%eth0]:443", "xn--bcher-kva.example:1", "dns:7411", "a_1:7411"}
+func TestEndpointsAreNormalized(t *testing.T) {
+	got, _, err := parseEndpoints([]string{"[fe80::1%eth0]:1/app,bücher.example:1,a_1:07411"})
+	want := []string{"[fe80::1%eth0]:1", "xn--bcher-kva.example:1", "a_1:7411"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
@@ -40,7 +40,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		environment map[string]string
 	}{
 		"empty list":           {config: Config{Endpoints: []string{""}}},
-		"only a port":          {config: Config{Endpoints: []string{"7411"}}},
+		"no port":              {config: Config{Endpoints: []string{"host"}}},
 		"no host":              {config: Config{Endpoints: []string{":7411"}}},
 		"port out of range":    {config: Config{Endpoints: []string{"host:65536"}}},
 		"URL":                  {config: Config{Endpoints: []string{"http://host:7411"}}},

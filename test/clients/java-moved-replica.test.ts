@@ -1,6 +1,7 @@
 /** The JVM keeps its default DNS cache here, and resolves names from a hosts file of the test. */
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { renameSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { GroveCluster } from '../cluster/grove-cluster';
@@ -16,15 +17,14 @@ const SESSION_TIMEOUT_MS = 10_000;
 const [OLD, NEW] = ['127.0.0.2', '127.0.0.3'];
 const library = javaLibrary();
 
-('classPath' in library && process.platform === 'linux' ? test : test.skip)(
-  "P14 the Java client keeps a lock while its replica's address changes (needs Linux, a JDK and Maven)",
-  async () => {
-    const cluster = await GroveCluster.start({ name: 'java-moved-replica', replicas: 1 });
+const canRun = 'classPath' in library && spawnSync('unshare', ['-rm', 'true']).status === 0;
+
+(canRun ? test.concurrent : test.skip).each(['system', 'jvm'])(
+  "P14 the Java client keeps a lock while its replica's address changes, with the %s resolver (needs a JDK, Maven and unshare)",
+  async (resolver) => {
+    const cluster = await GroveCluster.start({ name: `java-moved-replica-${resolver}`, replicas: 1 });
     const hosts = join(cluster.directory, 'hosts');
-    const setAddresses = (lines: string): void => {
-      writeFileSync(`${hosts}.new`, lines);
-      renameSync(`${hosts}.new`, hosts);
-    };
+    const setAddresses = (lines: string): void => writeFileSync(hosts, lines);
     const sockets = new Set<Socket>();
     const servers: Server[] = [];
     let hasMoved = false;
@@ -46,8 +46,13 @@ const library = javaLibrary();
     const port = await relay(NEW, await relay(OLD, 0));
     setAddresses(`${OLD} grove-0.test\n`);
     const classPath = 'classPath' in library ? library.classPath : '';
-    const args = [...QUICK_JVM, `-Djdk.net.hosts.file=${hosts}`, '-cp', classPath, 'conformance.Main'];
-    const driver = new Driver({ name: 'java', file: 'java', args });
+    const options = resolver === 'jvm' ? [`-Djdk.net.hosts.file=${hosts}`] : [];
+    // In its own mount namespace, the driver sees these files, and asks no name server.
+    const sources = join(cluster.directory, 'nsswitch.conf');
+    writeFileSync(sources, 'hosts: files\n');
+    const script = 'mount --bind "$0" /etc/hosts && mount --bind "$1" /etc/nsswitch.conf && shift && exec java "$@"';
+    const args = ['-rm', 'sh', '-c', script, hosts, sources, ...QUICK_JVM, ...options, '-cp', classPath, 'conformance.Main'];
+    const driver = new Driver({ name: 'java', file: 'unshare', args });
     try {
       const client = await driver.connect({ endpoints: [`grove-0.test:${port}`] });
       const lock = await client.open('lock', { path: '/lock' });

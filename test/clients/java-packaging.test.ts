@@ -79,7 +79,9 @@ const OUTPUT = 'held: true\nNONODE\n';
 
   test('works on the module path, with TLS', async () => {
     await run('javac', '-p', jars, '-d', 'target/module', 'module/module-info.java', 'src/main/java/example/Main.java');
-    expect(await run('java', '-p', `target/module:${jars}`, '-m', 'example/example.Main', secure.endpoint(1), files.file('ca'))).toBe(OUTPUT);
+    expect(await run('java', '-p', `target/module:${jars}`, '-m', 'example/example.Main', secure.endpoint(1), files.file('ca'))).toBe(
+      OUTPUT,
+    );
   });
 
   test('names a missing dependency', async () => {

@@ -21,21 +21,16 @@ def settings(endpoints: str | None = None) -> Settings:
 
 
 @pytest.mark.parametrize(
-    "text", ["", "unix:/run/grove", "7411", "1:7411", "host:0", "host:65536", "http://host:1", "a b:1", "::1:1"]
+    "text", ["", "host", "7411", "1:7411", "host:0", "host:65536", "http://host:1", "a b:1", "::1:1"]
 )
 def test_malformed_endpoints_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="host:port"):
         resolve_settings(text, timeout=1, session_timeout=1)
 
 
-def test_endpoints_are_completed() -> None:
-    assert settings("host/app,[fe80::1%eth0],bücher.example:1,dns:7411,a_1:07411").endpoints == [
-        "host:443",
-        "[fe80::1%eth0]:443",
-        "xn--bcher-kva.example:1",
-        "dns:7411",
-        "a_1:7411",
-    ]
+def test_endpoints_are_normalized() -> None:
+    endpoints = settings("[fe80::1%eth0]:1/app,bücher.example:1,a_1:07411").endpoints
+    assert endpoints == ["[fe80::1%eth0]:1", "xn--bcher-kva.example:1", "a_1:7411"]
 
 
 def test_endpoints_are_split_and_trimmed() -> None:

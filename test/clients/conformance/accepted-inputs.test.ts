@@ -28,6 +28,7 @@ const clean: Files = {
 };
 const rsa = issue(generateKeyPairSync('rsa', { modulusLength: 2048 }));
 const traditional = (key: string, type: 'pkcs1' | 'sec1'): string => createPrivateKey(key).export({ type, format: 'pem' }).toString();
+const ED25519 = 'an Ed25519 key';
 const EC_PARAMETERS = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
 
 const changing = (names: readonly (keyof Files)[], change: (text: string) => string | Buffer): Input =>
@@ -57,20 +58,12 @@ const inputs: Readonly<Record<string, Input>> = {
   'one file with the key, then the certificate': { cert: clean.key + clean.cert, key: clean.key + clean.cert },
   'a key from `openssl ecparam`': { key: EC_PARAMETERS + traditional(clean.key, 'sec1') },
   'a P-384 key': issue(generateKeyPairSync('ec', { namedCurve: 'P-384' })),
-  'an Ed25519 key': issue(generateKeyPairSync('ed25519')),
+  [ED25519]: issue(generateKeyPairSync('ed25519')),
   'an RSA key': rsa,
   'an RSA key in PKCS #1': { ...rsa, key: traditional(rsa.key, 'pkcs1') },
 };
 
-const endpoints = [
-  'localhost:PORT',
-  'LOCALHOST:PORT',
-  ' 127.0.0.1:PORT , localhost:PORT,',
-  '127.0.0.1:PORT/',
-  'dns:localhost:PORT',
-  'dns:///localhost:PORT',
-  'ipv4:127.0.0.1:PORT,127.0.0.1:PORT',
-];
+const endpoints = ['localhost:PORT', 'LOCALHOST:PORT', ' 127.0.0.1:PORT , localhost:PORT,', '127.0.0.1:PORT/'];
 
 const files = writeTempFiles({ ...clean, keys: signer.keySet, root: authority.cert, 'server-cert': server.cert, 'server-key': server.key });
 const { file } = files;
@@ -94,8 +87,8 @@ function write(input: Input): void {
 /** Connects with the files, and returns a text with the identities. With an endpoint, it may omit the credentials' files. */
 type WhoAmI = (endpoint?: string) => Promise<string>;
 
-function acceptsAll(whoAmI: WhoAmI): void {
-  test.each(Object.entries(inputs))('accepts %s', async (_, input) => {
+function acceptsAll(whoAmI: WhoAmI, except?: string): void {
+  test.each(Object.entries(inputs).filter(([name]) => name !== except))('accepts %s', async (_, input) => {
     write(input);
     const identities = await whoAmI();
     for (const identity of [/x509\W+CN=di/, /digest\W+ann/, /oidc\W+bo/]) expect(identities).toMatch(identity);
@@ -129,10 +122,16 @@ describe.each(driverPrograms().filter(({ name }) => name !== 'asyncio'))('the $n
     driver = new Driver({ ...program, env: { ...program.env, ...variables } });
   });
   afterAll(() => driver.end());
-  acceptsAll(async (endpoint) => {
+  const whoAmI: WhoAmI = async (endpoint) => {
     const client = await driver.connect(endpoint === undefined ? { endpoints: [] } : { endpoints: [endpoint], tls });
     const { identities } = await client.call('whoAmI', {});
     await driver.request('close', { client: client.id });
     return identities.map(({ scheme, id }) => `${scheme}:${id}`).join();
+  };
+  acceptsAll(whoAmI, program.name === 'python' ? ED25519 : undefined);
+  if (program.name !== 'python') return;
+  test('rejects an Ed25519 key at once, because grpcio cannot use it', async () => {
+    write(inputs[ED25519] ?? {});
+    await expect(whoAmI()).rejects.toThrow('use an ECDSA or RSA key');
   });
 });

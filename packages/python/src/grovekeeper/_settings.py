@@ -22,9 +22,7 @@ Credential = tuple[str, str]
 CredentialSource = Callable[[], list[Credential]]
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
-_SCHEME = re.compile(r"^(dns:(///)?|ipv[46]:)(?!\d+(/|$))")
-"""The prefix of a target in gRPC's syntax. In `dns:7411`, it is a host."""
-_ENDPOINT = re.compile(r"(\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|(?!\d+(?::|$))[\w.-]+)(?::([0-9]{1,5}))?")
+_ENDPOINT = re.compile(r"(\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|(?!\d+:)[\w.-]+):([0-9]{1,5})")
 _PADDING = re.compile(r"^[\s\ufeff\u200b]+|[\s\ufeff\u200b]+$")
 _CHROOT = re.compile(r"(/(?!\.\.?(/|\Z))[^/\x00-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\U0010ffff]+)+")
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -159,9 +157,9 @@ def _parse_endpoints(endpoints: str | Iterable[str]) -> tuple[list[str], list[st
         raise ValueError("endpoints is empty; pass at least one host:port")
     addresses, suffixes = [], []
     for part in parts:
-        address, slash, path = _SCHEME.sub("", part).partition("/")
+        address, slash, path = part.partition("/")
         match = _ENDPOINT.fullmatch(address)
-        if match is None or not 0 < (port := int(match[2] or 443)) < 65536:
+        if match is None or not 0 < (port := int(match[2])) < 65536:
             raise ValueError(f"{part!r} is not a valid endpoint; use host:port, for example 127.0.0.1:7411")
         addresses.append(f"{match[1] if match[1].isascii() else match[1].encode('idna').decode()}:{port}")
         suffixes.append(slash + path)
@@ -264,6 +262,9 @@ def _load_pem(name: str, source: File | bytes | None, label: bytes) -> bytes | N
     pem = source if isinstance(source, bytes) else _read_text(source).encode()
     if label + b"-----" not in pem or re.search(rb"BEGIN ENCRYPTED|4,ENCRYPTED", pem):
         raise ValueError(f"the TLS {name} contains no unencrypted PEM {label.decode().lower()}")
+    # Every Ed25519 key starts with this header.
+    if name == "key" and b"MC4CAQAwBQYDK2Vw" in pem:
+        raise ValueError("the TLS key is an Ed25519 key, which grpcio cannot sign with; use an ECDSA or RSA key")
     return re.sub(rb"[ \t]*(?:\r\n?|\n)[ \t]*", b"\n", pem) + b"\n"
 
 

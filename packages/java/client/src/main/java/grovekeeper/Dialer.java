@@ -51,7 +51,9 @@ final class Dialer {
         credentials = new Credentials(settings.credentials(), lifecycle);
         clusterId = new AtomicReference<>(settings.clusterId());
         clientName = URLEncoder.encode(settings.clientName(), UTF_8).replace("+", "%20");
-        resolvers = endpoints.stream().map(each -> new Resolver(each, lifecycle.workers)).toList();
+        resolvers = endpoints.stream()
+                .map(each -> new Resolver(each, lifecycle.workers))
+                .toList();
     }
 
     private static Metadata.Key<String> key(String name) {
@@ -86,7 +88,7 @@ final class Dialer {
                 connection.onEstablished();
                 connection = result.complete(connection) ? null : connection;
             } catch (GroveException e) {
-                result.completeExceptionally(GroveException.of(Mistakes.explain(e.failure, endpoints.get(endpoint))));
+                result.completeExceptionally(GroveException.of(Mistakes.explain(e.failure)));
             } catch (InterruptedException | RuntimeException | Error e) {
                 result.completeExceptionally(GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
             } finally {

@@ -8,13 +8,8 @@ import java.util.regex.Pattern;
 
 /** A list of endpoints in the syntax of the {@code grove} command: addresses as {@code host:port}, and their chroots. */
 record Endpoints(List<String> addresses, List<String> chroots) {
-    static final int DEFAULT_PORT = 443;
-
-    /** The prefix of a target in gRPC's syntax. In {@code dns:7411}, it is a host. */
-    private static final Pattern SCHEME = Pattern.compile("^(dns:(///)?|ipv[46]:)(?!\\d+(/|$))");
-
-    private static final Pattern ENTRY = Pattern.compile(
-            "(\\[[\\p{XDigit}:.]+(?:%[\\w.-]+)?]|(?!\\d+(?:[:/]|$))[\\p{L}\\p{N}_.-]+)(?::(\\d{1,5}))?(/.*)?");
+    private static final Pattern ENTRY =
+            Pattern.compile("(\\[[\\p{XDigit}:.]+(?:%[\\w.-]+)?]|(?!\\d+:)[\\p{L}\\p{N}_.-]+):(\\d{1,5})(/.*)?");
 
     static Endpoints parse(String list) {
         var endpoints = new Endpoints(new ArrayList<>(), new ArrayList<>());
@@ -30,8 +25,8 @@ record Endpoints(List<String> addresses, List<String> chroots) {
     }
 
     private void add(String entry) {
-        var parts = ENTRY.matcher(SCHEME.matcher(entry).replaceFirst(""));
-        int port = !parts.matches() ? 0 : parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
+        var parts = ENTRY.matcher(entry);
+        int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
         if (port < 1 || port > 65_535) {
             throw invalid(entry, null);
         }

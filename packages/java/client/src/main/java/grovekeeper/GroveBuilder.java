@@ -74,7 +74,8 @@ public final class GroveBuilder {
 
     /** Sets the PEM files of the client certificate and its unencrypted key, for mutual TLS. One file can have both. */
     public GroveBuilder tlsCertificate(Path certificate, Path key) {
-        return set("GROVE_TLS_CERT", "tlsCertificate", certificate).set("GROVE_TLS_KEY", "the key of tlsCertificate", key);
+        return set("GROVE_TLS_CERT", "tlsCertificate", certificate)
+                .set("GROVE_TLS_KEY", "the key of tlsCertificate", key);
     }
 
     /** Sets the name to verify in the replicas' certificates. Default: the endpoint's host. */
@@ -110,7 +111,8 @@ public final class GroveBuilder {
 
     /** Authenticates with the bearer token in a file, which may be replaced at any time. */
     public GroveBuilder tokenFile(Path file) {
-        return add(tokenSource(TextFiles.open("tokenFile", required(file, "tokenFile")).text()));
+        return add(tokenSource(
+                TextFiles.open("tokenFile", required(file, "tokenFile")).text()));
     }
 
     /** Sets the time after which the locks and ephemeral znodes of a crashed client are released. Default: 10 s. */
@@ -179,7 +181,8 @@ public final class GroveBuilder {
         String name = all.containsKey("GROVE_CLIENT_NAME") ? all.get("GROVE_CLIENT_NAME") : defaultName();
         name = name.codePoints().limit(128).mapToObj(Character::toString).collect(joining());
         List<Source> sources = credentials.isEmpty() ? credentialsOf(all) : List.copyOf(credentials);
-        return new Settings(endpoints, new Chroot(root), id, name, tlsOf(all, endpoints), sources, sessionTimeout, retryTimeout);
+        return new Settings(
+                endpoints, new Chroot(root), id, name, tlsOf(all, endpoints), sources, sessionTimeout, retryTimeout);
     }
 
     private Tls tlsOf(Map<String, String> all, List<String> endpoints) {
@@ -193,7 +196,8 @@ public final class GroveBuilder {
         check(
                 serverName.matches("[\\w.-]*(:\\d+)?|\\[?[\\p{XDigit}:.]+]?"),
                 "invalid TLS server name \"" + serverName + "\"; use one host name that the certificate covers");
-        var tls = new Tls(file(all, "GROVE_TLS_CA"), file(all, "GROVE_TLS_CERT"), file(all, "GROVE_TLS_KEY"), serverName);
+        var tls =
+                new Tls(file(all, "GROVE_TLS_CA"), file(all, "GROVE_TLS_CERT"), file(all, "GROVE_TLS_KEY"), serverName);
         for (String endpoint : endpoints) {
             check(
                     !tls.authority(endpoint).contains("_"),
@@ -212,7 +216,8 @@ public final class GroveBuilder {
         }
         if (all.containsKey("GROVE_AUTH_FILE")) {
             var file = file(all, "GROVE_AUTH_FILE");
-            Supplier<String> lines = () -> checkEach("a line of " + file.label(), file.text().get().lines());
+            Supplier<String> lines = () ->
+                    checkEach("a line of " + file.label(), file.text().get().lines());
             lines.get();
             sources.add(new Source(lines, true, false));
         }

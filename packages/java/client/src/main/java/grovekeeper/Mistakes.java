@@ -19,17 +19,17 @@ final class Mistakes {
     private Mistakes() {}
 
     /** Adds the likely remedy to the failure of a dial. Waiting can also fix these failures. */
-    static Failure explain(Failure failure, String endpoint) {
+    static Failure explain(Failure failure) {
         String detail = failure.detail();
-        String port = Endpoints.split(endpoint).getPort() == Endpoints.DEFAULT_PORT
-                ? "that the endpoint names its client port, because the default is " + Endpoints.DEFAULT_PORT
-                : "that this is its client port";
         if (failure.code() == GroveException.Code.TIMEOUT) {
-            return failure.withDetail("no response; check the host's name, the firewall, and " + port);
+            return failure.withDetail(
+                    "no response; check the host's name, the firewall, and that this is its client port");
         } else if (detail.contains("ConnectException")) {
-            return failure.withDetail("connection refused; check that the replica runs, and " + port);
+            return failure.withDetail(
+                    "connection refused; check that the replica runs, and that this is its client port");
         } else if (detail.contains("Http2Exception") || failure.code() == GroveException.Code.UNIMPLEMENTED) {
-            return failure.withDetail("the server is not a Grove replica, or a proxy does not forward gRPC (" + detail + ")");
+            return failure.withDetail(
+                    "the server is not a Grove replica, or a proxy does not forward gRPC (" + detail + ")");
         }
         return failure;
     }
@@ -51,7 +51,8 @@ final class Mistakes {
         var notice = NOTICE.matcher(response);
         boolean hasNotice = notice.find();
         boolean isMutual = hasNotice && notice.group(2) != null;
-        if (failure.matches("(?s).*(NoClassDefFound|NoSuchMethod|NoSuchField|ExceptionInInitializer|ServiceConfiguration)Error.*")) {
+        if (failure.matches(
+                "(?s).*(NoClassDefFound|NoSuchMethod|NoSuchField|ExceptionInInitializer|ServiceConfiguration)Error.*")) {
             return failure + "; deploy the complete grove-client jar, and exclude it from any tool that shrinks jars";
         } else if (hasNotice && !notice.group(1).equals("client")) {
             String port = notice.group(3) == null ? "" : ", " + notice.group(3);
@@ -66,7 +67,8 @@ final class Mistakes {
             return "the replica's certificate has expired or is not valid yet; renew it, or correct this machine's clock";
         } else if (failure.contains("PKIX path")) {
             return "the replica's certificate is not trusted; set tlsCa to the CA that issued it. If it is set, append the "
-                    + "intermediate certificates to the replica's --client-tls-cert file. The client trusts " + tls.trusted();
+                    + "intermediate certificates to the replica's --client-tls-cert file. The client trusts "
+                    + tls.trusted();
         } else if (failure.matches("(?s).*No (subject alternative|name matching).*")) {
             return "the replica's certificate is for another name; use one of its names in the endpoint or in tlsServerName";
         } else if (!isMutual || !failure.matches("(?s).*(SSL|closed|reset|Broken pipe).*")) {

@@ -28,7 +28,8 @@ final class Pem {
             for (MatchResult block : blocks) {
                 if (block.group(1).matches("(X509 )?CERTIFICATE")) {
                     var der = new ByteArrayInputStream(decode(block));
-                    all.add((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(der));
+                    all.add((X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(der));
                 }
             }
         } catch (CertificateException | IllegalArgumentException e) {
@@ -84,10 +85,14 @@ final class Pem {
     private static List<MatchResult> blocks(TextFiles.Source file) {
         String text = file.text().get();
         List<MatchResult> blocks = BLOCK.matcher(text).results().toList();
-        if (text.indexOf("-----BEGIN ", blocks.isEmpty() ? 0 : blocks.get(blocks.size() - 1).end()) >= 0) {
+        if (text.indexOf(
+                        "-----BEGIN ",
+                        blocks.isEmpty() ? 0 : blocks.get(blocks.size() - 1).end())
+                >= 0) {
             throw file.invalid("is incomplete: its last PEM block has no \"-----END\" line; copy the file again", null);
         } else if (blocks.isEmpty()) {
-            String remedy = "use PEM certificates and keys. To decode a Kubernetes Secret's value, run `base64 -d FILE`";
+            String remedy =
+                    "use PEM certificates and keys. To decode a Kubernetes Secret's value, run `base64 -d FILE`";
             throw file.invalid("has no \"-----BEGIN\" line; " + remedy, null);
         }
         return blocks;

@@ -3,9 +3,13 @@ package grovekeeper;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -65,22 +69,38 @@ final class Resolver {
 
     private void lookUp() {
         String host = name.getHostString();
-        UnknownHostException failure = null;
-        // An application's own InetAddressResolver may be case-sensitive.
-        for (String each : List.of(spelling(host, NANOSECONDS.toMillis(System.nanoTime())), host)) {
-            try {
-                addresses = Arrays.stream(InetAddress.getAllByName(each))
-                        .sorted(Comparator.comparing(InetAddress::getAddress, Resolver::compare))
-                        .toList();
-                return;
-            } catch (UnknownHostException e) {
-                failure = e;
+        try {
+            addresses = Arrays.stream(find(host))
+                    .sorted(Comparator.comparing(InetAddress::getAddress, Resolver::compare))
+                    .toList();
+        } catch (UnknownHostException e) {
+            String detail = "cannot resolve the host (" + e.getMessage() + "); check its spelling and the name server";
+            throw GroveException.of(GroveException.Code.CONNECTIONLOSS, "", detail);
+        }
+    }
+
+    private static InetAddress[] find(String host) throws UnknownHostException {
+        String hostsFile = System.getProperty("jdk.net.hosts.file");
+        try {
+            return hostsFile == null
+                    ? InetAddress.getAllByName(spelling(host, NANOSECONDS.toMillis(System.nanoTime())))
+                    : findInFile(host, Path.of(hostsFile));
+        } catch (IOException e) {
+            // An application's own InetAddressResolver may distinguish case.
+            return InetAddress.getAllByName(host);
+        }
+    }
+
+    /** This file replaces DNS in the JVM. Java 17 distinguishes case in it, so no other spelling would be found. */
+    private static InetAddress[] findInFile(String host, Path file) throws IOException {
+        List<InetAddress> found = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            List<String> fields = List.of(line.replaceFirst("#.*", "").strip().split("\\s+"));
+            if (fields.stream().skip(1).anyMatch(host::equalsIgnoreCase)) {
+                found.addAll(List.of(InetAddress.getAllByName(fields.get(0))));
             }
         }
-        throw GroveException.of(
-                GroveException.Code.CONNECTIONLOSS,
-                "",
-                "cannot resolve the host (" + failure.getMessage() + "); check its spelling and the name server");
+        return found.isEmpty() ? InetAddress.getAllByName(host) : found.toArray(InetAddress[]::new);
     }
 
     /** Puts IPv4 first, as the JVM does. */
@@ -92,11 +112,12 @@ final class Resolver {
      * Returns the name with a mix of upper and lower case that depends on the time. The JVM caches an address for longer than
      * a lock lasts, and only a setting for the whole process changes that. Its cache distinguishes case, but DNS does not.
      */
-    static String spelling(String host, long nowMs) {
+    private static String spelling(String host, long nowMs) {
         if (host.startsWith("[")) {
             return host;
         }
-        long spellings = 1L << Math.min(7, host.chars().filter(Character::isLetter).count());
+        long spellings =
+                1L << Math.min(7, host.chars().filter(Character::isLetter).count());
         long bits = Math.floorMod(Math.floorDiv(nowMs, Math.max(SPELLING_MS_MIN, JVM_CACHE_MS / spellings)), spellings);
         var result = new StringBuilder();
         for (char each : host.toCharArray()) {

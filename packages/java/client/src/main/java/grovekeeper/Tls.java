@@ -74,7 +74,9 @@ final class Tls {
             return builder.build();
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "cannot use the TLS files (" + e.getCause() + "); list the client certificate first, and then its issuers", e);
+                    "cannot use the TLS files (" + e.getCause()
+                            + "); list the client certificate first, and then its issuers",
+                    e);
         }
     }
 

@@ -33,7 +33,7 @@ class GroveBuilderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        GROVE_ENDPOINTS  | 7411              | use host:port
+        GROVE_ENDPOINTS  | host              | use host:port
         GROVE_ENDPOINTS  | a:1 b:2           | commas between
         GROVE_ENDPOINTS  | a..b:1            | use host:port
         GROVE_ENDPOINTS  | unix:/run/grove   | use host:port
@@ -77,10 +77,11 @@ class GroveBuilderTest {
     }
 
     @Test
-    void completesEndpoints() {
+    void normalizesEndpoints() {
         assertEquals(
-                List.of("host:443", "[fe80::1%eth0]:443", "xn--bcher-kva.example:1", "dns:7411", "a_1:7411"),
-                Endpoints.parse("host/app,[fe80::1%eth0],bücher.example:1,dns:7411,a_1:07411").addresses());
+                List.of("[fe80::1%eth0]:1", "xn--bcher-kva.example:1", "a_1:7411"),
+                Endpoints.parse("[fe80::1%eth0]:1/app,bücher.example:1,a_1:07411")
+                        .addresses());
     }
 
     @Test
