@@ -218,7 +218,7 @@ public final class GroveBuilder {
             var file = file(all, "GROVE_AUTH_FILE");
             Supplier<String> lines = () ->
                     checkEach("a line of " + file.label(), file.text().get().lines());
-            lines.get();
+            Credentials.encode(List.of(lines.get()));
             sources.add(new Source(lines, true, false));
         }
         if (all.containsKey("GROVE_TOKEN_FILE")) {

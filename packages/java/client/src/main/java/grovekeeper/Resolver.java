@@ -120,7 +120,8 @@ final class Resolver {
                 1L << Math.min(7, host.chars().filter(Character::isLetter).count());
         long bits = Math.floorMod(Math.floorDiv(nowMs, Math.max(SPELLING_MS_MIN, JVM_CACHE_MS / spellings)), spellings);
         var result = new StringBuilder();
-        for (char each : host.toCharArray()) {
+        for (int at = 0; at < host.length(); at++) {
+            char each = host.charAt(at);
             result.append((bits & 1) == 1 ? Character.toUpperCase(each) : Character.toLowerCase(each));
             bits >>= Character.isLetter(each) ? 1 : 0;
         }
