@@ -678,7 +678,7 @@ type PutItemRequest struct {
 	Priority *int32 `protobuf:"varint,4,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
 	// How long the item stays unavailable, in milliseconds by the cluster's clock; at most 10^13.
 	DelayMs int64 `protobuf:"varint,5,opt,name=delay_ms,json=delayMs,proto3" json:"delay_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
 	// Options, as for any write.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -824,7 +824,7 @@ type TakeItemRequest struct {
 	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
 	// As in HoldRequest.
 	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -930,7 +930,7 @@ type TakeItemResponse struct {
 	Zxid int64 `protobuf:"varint,9,opt,name=zxid,proto3" json:"zxid,omitempty"`
 	// As in HoldResponse.
 	NextCallMs int32 `protobuf:"varint,10,opt,name=next_call_ms,json=nextCallMs,proto3" json:"next_call_ms,omitempty"`
-	// The item's name, for CompleteItem.
+	// Identifies the item, for CompleteItem.
 	Item string `protobuf:"bytes,11,opt,name=item,proto3" json:"item,omitempty"`
 	// The item's data. It is omitted if the request had a token, because the caller then has it already.
 	Data []byte `protobuf:"bytes,12,opt,name=data,proto3" json:"data,omitempty"`
@@ -1056,11 +1056,12 @@ type CompleteItemRequest struct {
 	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	// The token from TakeItem.
 	Token int64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
-	// The item's name from TakeItem.
+	// The item from TakeItem.
 	Item string `protobuf:"bytes,4,opt,name=item,proto3" json:"item,omitempty"`
 	// The caller's own operations, as in MultiRequest.
 	Parts []*MultiPart `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
-	// Options, as for any write, with the same session as in TakeItem. `request_id` is not needed.
+	// Options, as for any write, with the same session as in TakeItem. `request_id` is needed only to try the same
+	// `parts` again after they have failed: with a new value, the call is not a retry.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1335,9 +1336,9 @@ type EnterBarrierRequest struct {
 	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
 	// As in HoldRequest.
 	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, `world:anyone` has all permissions.
+	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
-	// The size of a group, from 1 to 5000.
+	// The size of a group, from 1 to 5000. It must be the same for all callers that wait together.
 	Members int32 `protobuf:"varint,7,opt,name=members,proto3" json:"members,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`

@@ -63,7 +63,7 @@ type RecipeServiceClient interface {
 	TakeItem(ctx context.Context, in *TakeItemRequest, opts ...grpc.CallOption) (*TakeItemResponse, error)
 	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
-	// nothing changes and the item is still held.
+	// the error names it as for Multi, nothing changes, and the item is still held.
 	CompleteItem(ctx context.Context, in *CompleteItemRequest, opts ...grpc.CallOption) (*CompleteItemResponse, error)
 	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
 	ReleaseItem(ctx context.Context, in *ReleaseItemRequest, opts ...grpc.CallOption) (*ReleaseItemResponse, error)
@@ -205,7 +205,7 @@ type RecipeServiceServer interface {
 	TakeItem(context.Context, *TakeItemRequest) (*TakeItemResponse, error)
 	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
-	// nothing changes and the item is still held.
+	// the error names it as for Multi, nothing changes, and the item is still held.
 	CompleteItem(context.Context, *CompleteItemRequest) (*CompleteItemResponse, error)
 	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
 	ReleaseItem(context.Context, *ReleaseItemRequest) (*ReleaseItemResponse, error)

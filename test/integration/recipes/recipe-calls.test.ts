@@ -68,11 +68,7 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
     expect(second.state).toBe('HOLD_STATE_HELD');
     expect(second.token).toBeGreaterThan(first.token);
 
-    for (const request of [
-      { id: 'short' },
-      { id: `${ID}-c`, kind: 'HOLD_KIND_SEMAPHORE' },
-      { id: `${ID}-c`, path: 'x' },
-    ]) {
+    for (const request of [{ id: 'short' }, { id: `${ID}-c`, kind: 'HOLD_KIND_SEMAPHORE' }, { id: `${ID}-c`, path: 'x' }]) {
       await expect(hold(one, request)).rejects.toMatchObject({
         code: status.INVALID_ARGUMENT,
         details: expect.stringContaining('BADARGUMENTS') as string,
