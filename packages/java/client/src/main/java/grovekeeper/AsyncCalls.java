@@ -16,6 +16,9 @@ final class AsyncCalls {
     /** Is set on a thread that runs a call or its callbacks. Such a thread frees slots, so it must not wait for one. */
     private static final ThreadLocal<Boolean> IS_INTERNAL = ThreadLocal.withInitial(() -> false);
 
+    /** The call that this thread is running. Application code sees it only in the function of an update. */
+    private static final ThreadLocal<Call<?>> RUNNING = new ThreadLocal<>();
+
     private final Core core;
     private final ThreadPoolExecutor ordered = CallbackPool.fixed("grove-async", 1);
     private final ThreadPoolExecutor unordered = CallbackPool.fixed("grove-async", UNORDERED_THREADS);
@@ -39,16 +42,52 @@ final class AsyncCalls {
         }
     }
 
+    /** Refuses a wait that could never end, because the waiting thread is the one that runs the ordered calls. */
+    private final class OrderedFuture<T> extends CompletableFuture<T> {
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new OrderedFuture<>();
+        }
+
+        @Override
+        public T join() {
+            checkWait();
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            checkWait();
+            return super.get();
+        }
+
+        private void checkWait() {
+            Call<?> call = RUNNING.get();
+            if (!isDone() && call != null && call.result instanceof OrderedFuture<?> own && own.owner() == owner()) {
+                throw new IllegalStateException(
+                        "the function of an update cannot wait for a later asynchronous call; use the blocking form there");
+            }
+        }
+
+        private AsyncCalls owner() {
+            return AsyncCalls.this;
+        }
+    }
+
     /** A call, from its submission. Whoever else completes {@code result} gives the call up. */
     final class Call<T> {
         /** Null for a read. It begins with the submission, so it depends on the locks that were held then. */
         LockGuard.Write write;
 
-        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final CompletableFuture<T> result;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private final long submittedAt = System.nanoTime();
         private int slotsTaken;
         private volatile Thread thread;
+
+        Call(boolean isOrdered) {
+            result = isOrdered ? new OrderedFuture<>() : new CompletableFuture<>();
+        }
 
         /** The retry timeout does not count the wait behind calls that the cluster answers. */
         Deadline deadline(Duration timeout) {
@@ -60,6 +99,7 @@ final class AsyncCalls {
 
         private void run(Znodes znodes, Body<T> body) {
             IS_INTERNAL.set(true);
+            RUNNING.set(this);
             thread = Thread.currentThread();
             // In this order, a later call either waits for a write that was given up, or that write is never sent.
             if (write != null) {
@@ -88,6 +128,7 @@ final class AsyncCalls {
         }
 
         private void end(Runnable completion) {
+            RUNNING.remove();
             leave();
             Runnable callbacks = () -> {
                 IS_INTERNAL.set(true);
@@ -106,7 +147,7 @@ final class AsyncCalls {
 
     /** {@code writtenPath} is null for a read. */
     <T> CompletableFuture<T> submit(Znodes znodes, boolean isOrdered, String writtenPath, long bytes, Body<T> body) {
-        var call = new Call<T>();
+        var call = new Call<T>(isOrdered);
         try {
             call.write = writtenPath == null ? null : core.guard.beginWrite(writtenPath);
             int needed = (int) Math.min(SLOTS, 1 + bytes / SLOT_BYTES);
@@ -146,7 +187,7 @@ final class AsyncCalls {
 
     /** Gives the queued calls time to end, before the client closes. */
     void flush() {
-        if (!core.lifecycle.isClosed() && slots.availablePermits() < SLOTS) {
+        if (!core.lifecycle.isClosed() && RUNNING.get() == null && slots.availablePermits() < SLOTS) {
             Lifecycle.despiteInterrupt(() -> {
                 long end = System.nanoTime() + Lifecycle.CLOSE_WAIT.toNanos();
                 while (slots.availablePermits() < SLOTS && end - System.nanoTime() > 0) {

@@ -66,7 +66,7 @@ public final class Cache implements AutoCloseable {
     }
 
     /**
-     * Waits until the cache shows everything that its client has written or read so far, and the writes of the previous holders of
+     * Waits until the cache shows everything that its client has written, queued or read so far, and the writes of the previous holders of
      * its locks. That can take a second if the last of these was outside the subtree. Throws the cache's {@link #error}, if it has one.
      */
     public void sync() throws InterruptedException {
@@ -75,6 +75,7 @@ public final class Cache implements AutoCloseable {
                     "the cache of " + root + " cannot advance while its listener runs; call sync from another thread");
         }
         Deadline deadline = znodes.deadline();
+        core.guard.awaitWrites(deadline);
         long wanted = core.requests.seenZxid(deadline);
         while (true) {
             var advanced = nextAdvance;
@@ -88,8 +89,9 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    /** Returns a cached znode. */
+    /** Returns a cached znode. The path is absolute, and must be within the cache's root. */
     public Optional<Node> get(String path) {
+        checkPath(path);
         synchronized (nodes) {
             return Optional.ofNullable(nodes.get(path));
         }
@@ -97,6 +99,7 @@ public final class Cache implements AutoCloseable {
 
     /** Returns the cached children of a znode, oldest first. */
     public List<Node> children(String path) {
+        checkPath(path);
         String prefix = path.equals("/") ? path : path + "/";
         return startingWith(prefix).stream()
                 .filter(node -> !node.path().equals(path) && node.path().indexOf('/', prefix.length()) < 0)
@@ -111,7 +114,16 @@ public final class Cache implements AutoCloseable {
 
     /** Returns the reason why the cache does not follow changes, such as {@code NOAUTH}, until it follows them again. */
     public Optional<GroveException> error() {
-        return Optional.ofNullable(error);
+        return Optional.ofNullable(stream.isClosed() ? GroveException.of(Failure.CLOSED) : error);
+    }
+
+    /** A path that the cache cannot contain must not look like a missing znode. */
+    private void checkPath(String path) {
+        String prefix = root.equals("/") ? root : root + "/";
+        if (!path.equals(root) && (!path.startsWith(prefix) || path.endsWith("/") || path.contains("//"))) {
+            throw new IllegalArgumentException("the cache of " + root + " cannot contain \"" + path
+                    + "\"; pass a full path, such as " + prefix + "name");
+        }
     }
 
     private List<Node> startingWith(String prefix) {

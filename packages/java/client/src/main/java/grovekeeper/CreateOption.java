@@ -1,6 +1,5 @@
 package grovekeeper;
 
-import com.google.protobuf.ByteString;
 import grove.v1.Coordination.CreateRequest;
 import grove.v1.Coordination.NodeKind;
 import java.time.Duration;
@@ -50,7 +49,7 @@ public final class CreateOption {
     }
 
     static CreateRequest request(String path, byte[] data, CreateOption... options) {
-        var create = CreateRequest.newBuilder().setPath(path).setData(ByteString.copyFrom(data));
+        var create = CreateRequest.newBuilder().setPath(path).setData(Node.bytesOf(data));
         List.of(options).forEach(option -> option.effect.accept(create));
         return create.build();
     }

@@ -95,6 +95,10 @@ final class Credentials {
 
     /** The messages omit the line, which is a secret. */
     static String check(String origin, String line) {
+        if (line.matches("(?s)bearer:(password|digest|bearer):.*")) {
+            throw new IllegalArgumentException(
+                    "the token is a credential of the form SCHEME:SECRET; pass its file as GROVE_AUTH_FILE, or use password or digest");
+        }
         if (line.matches("(?s)password:[^:]+:.+|digest:[^:]+:.*|bearer:[!-~]+")) {
             return line;
         }

@@ -182,7 +182,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
     private static HoldRequest candidacy(byte[] data) {
         return LockKind.EXCLUSIVE.request.toBuilder()
                 .setElection(true)
-                .setData(ByteString.copyFrom(data))
+                .setData(Node.bytesOf(data))
                 .build();
     }
 

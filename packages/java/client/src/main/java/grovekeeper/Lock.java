@@ -24,6 +24,9 @@ public final class Lock implements AutoCloseable {
     /** A zxid at which the lock node was known to exist. Only the {@link Renewer} uses it. */
     long verifiedZxid;
 
+    /** The thread that has acquired the lock. */
+    final Thread acquirer = Thread.currentThread();
+
     private final long token;
     private final String node;
     /** Why the lock has ended, or null. */

@@ -2,6 +2,7 @@ package grovekeeper;
 
 import com.google.protobuf.ByteString;
 import grove.v1.Coordination;
+import java.util.Objects;
 
 /** An immutable copy of a znode. */
 public final class Node {
@@ -13,6 +14,11 @@ public final class Node {
         this.path = path;
         this.data = data;
         this.stat = Stat.of(stat);
+    }
+
+    /** Copies the data of a write. */
+    static ByteString bytesOf(byte[] data) {
+        return ByteString.copyFrom(Objects.requireNonNull(data, "the data is null; pass an empty array for no data"));
     }
 
     /** Returns the path, relative to the client's chroot. */

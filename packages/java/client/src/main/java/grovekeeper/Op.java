@@ -26,7 +26,7 @@ public final class Op {
 
     /** Replaces a znode's data. The result has its Stat. */
     public static Op set(String path, byte[] data, int version) {
-        ByteString bytes = ByteString.copyFrom(data);
+        ByteString bytes = Node.bytesOf(data);
         return new Op(
                 path,
                 (part, at) ->

@@ -20,7 +20,7 @@ public final class Registration implements AutoCloseable {
     Registration(Znodes client, String path, byte[] data) throws InterruptedException {
         this.client = client;
         this.path = path;
-        this.data = ByteString.copyFrom(data);
+        this.data = Node.bytesOf(data);
         register();
     }
 
@@ -35,7 +35,7 @@ public final class Registration implements AutoCloseable {
         String node = current.node();
         var request = SetDataRequest.newBuilder()
                 .setPath(client.absolute(node))
-                .setData(ByteString.copyFrom(data))
+                .setData(Node.bytesOf(data))
                 .build();
         current.claim.storingData.lockInterruptibly();
         try {

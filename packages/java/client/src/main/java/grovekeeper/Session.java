@@ -56,6 +56,12 @@ final class Session {
         var answer = core.renewals.send(getOpenSessionMethod(), request, deadline);
         core.requests.observe(answer.response());
         boolean isFirst = validUntil == null;
+        if (isFirst && answer.response().getTimeoutMs() != request.getTimeoutMs()) {
+            Lifecycle.LOG.warn(
+                    "The session timeout is {} ms, because the requested {} ms is outside the cluster's limits; check its unit",
+                    answer.response().getTimeoutMs(),
+                    request.getTimeoutMs());
+        }
         validUntil = answer.rpc().sent.plusMillis(answer.response().getTimeoutMs() * 2L / 3);
         current.set(answer.response());
         report(SessionState.CONNECTED);

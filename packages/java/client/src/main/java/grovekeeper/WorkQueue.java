@@ -3,7 +3,6 @@ package grovekeeper;
 import static grove.v1.RecipeServiceGrpc.getPutItemMethod;
 import static grove.v1.RecipeServiceGrpc.getReleaseItemMethod;
 
-import com.google.protobuf.ByteString;
 import grove.v1.Coordination.CallOptions;
 import grove.v1.Recipe.PutItemRequest;
 import grove.v1.Recipe.ReleaseItemRequest;
@@ -115,7 +114,7 @@ public final class WorkQueue {
         var request = PutItemRequest.newBuilder()
                 .setPath(core.chroot.absolute(path))
                 .setId(UUID.randomUUID().toString())
-                .setData(ByteString.copyFrom(data))
+                .setData(Node.bytesOf(data))
                 .setPriority(priority)
                 .setDelayMs(Math.max(0, delay.plusNanos(999_999).toMillis()))
                 .build();

@@ -2,7 +2,6 @@ package grovekeeper;
 
 import static grove.v1.CoordinationServiceGrpc.*;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import grove.v1.Coordination.*;
 import grovekeeper.GroveException.Code;
@@ -167,7 +166,7 @@ public sealed class Znodes permits GroveClient {
     public Stat set(String path, byte[] data, int version) throws InterruptedException {
         var request = SetDataRequest.newBuilder()
                 .setPath(absolute(path))
-                .setData(ByteString.copyFrom(data))
+                .setData(Node.bytesOf(data))
                 .setVersion(version);
         return Stat.of(write(getSetDataMethod(), request.build(), path, false).getStat());
     }

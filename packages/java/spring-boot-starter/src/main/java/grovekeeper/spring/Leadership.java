@@ -6,6 +6,7 @@ import grovekeeper.Election;
 import grovekeeper.GroveClient;
 import grovekeeper.Lock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -54,6 +55,14 @@ public final class Leadership implements SmartLifecycle {
             if (hasInterrupted && !jobs.contains(Thread.currentThread())) {
                 Thread.interrupted();
             }
+            notifyAll();
+        }
+
+        /** A job that closes the context or exits the JVM waits for the shutdown, which must not wait for that job in turn. */
+        synchronized void releaseStoppingJobs() {
+            jobs.removeIf(job -> job.equals(Thread.currentThread())
+                    || Arrays.stream(job.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown")));
             notifyAll();
         }
 
@@ -171,6 +180,9 @@ public final class Leadership implements SmartLifecycle {
     private CompletableFuture<Void> beginStop() {
         Election stopping = election;
         election = null;
+        if (term != null) {
+            term.releaseStoppingJobs();
+        }
         return Stopping.begin(() -> {
             if (stopping != null) {
                 stopping.close();

@@ -58,6 +58,15 @@ class LeadershipTest {
     }
 
     @Test
+    void aJobCanCloseItsContext() throws Exception {
+        var context = candidate("/self-close", events::add);
+        events.take().leadership().ifLeader(term -> {
+            context.close();
+            assertThat(events.poll()).isInstanceOf(Revoked.class);
+        });
+    }
+
+    @Test
     void aLossInterruptsTheJobAndRefusesItsWrites() throws Exception {
         try (var context = candidate("/loss", events::add);
                 var operator = GroveClient.connect(grove.endpoints().get(0))) {
