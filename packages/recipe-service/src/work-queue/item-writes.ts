@@ -1,5 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2';
-import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
+import { ErrorCode, Right, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
 import type { MultiPart, RecipeRequest, UnaryAnswer } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
@@ -8,6 +8,7 @@ import { ITEM_NAME, decodeAttempts, encodeAttempts, itemPrefix, layoutOf } from 
 import { heldItem } from './take-item';
 
 const DELAY_MS_MAX = 1e13;
+const OPEN_ACL = [{ rights: Right.all, identity: { scheme: 'world', id: 'anyone' } }];
 
 export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>): Task<object> {
   const { path, data, delayMs } = request;
@@ -15,7 +16,11 @@ export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>)
   check(priority >= 0 && priority <= 999, `priority must be from 0 to 999, not ${priority}`);
   check(delayMs >= 0 && delayMs <= DELAY_MS_MAX, `delay_ms must be from 0 to ${DELAY_MS_MAX}, not ${delayMs}`);
   const layout = layoutOf(path);
-  const acl = caller.aclOr(request.acl, delayMs === 0 ? layout.entries : layout.delayed, layout.entries, path);
+  const directory = delayMs === 0 ? layout.entries : layout.delayed;
+  // Every attempt must choose the same ACL, although an earlier one may have created the directory with it.
+  if (caller.peek(directory) === null) yield* caller.call({ type: 'sync', path });
+  const inherited = caller.aclOr(request.acl, directory, layout.entries, path);
+  const acl = inherited.length > 0 ? inherited : OPEN_ACL;
   const create = {
     type: 'create',
     path: itemPrefix(layout, priority, delayMs),
@@ -78,7 +83,7 @@ export function* releaseItem(worker: Participant, request: RecipeRequest<'Releas
   const { engine } = worker.deps.ports;
   const { taken, attempts } = layoutOf(path);
   yield* worker.consumeId();
-  if (token !== 0) yield* worker.call({ type: 'exists', path, watch: false }, 'any', { minZxid: token, isExempt: true });
+  if (token > engine.appliedZxid) yield* worker.call({ type: 'sync', path }, [], { minZxid: token, isExempt: true, isOwn: true });
   check(token === 0 || (worker.peek()?.mzxid ?? token) === token, 'token must be that of the last TakeItem response for this ID');
   for (let node = worker.peek(); node !== null; node = worker.peek()) {
     const item = heldItem(worker, path, node);

@@ -30,7 +30,7 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
       const answer = random.chance(0.1) ? null : attempt?.answer;
       if (answer?.ok === true) return { ...(answer.value as Encodable<RecipeResponse<Method>> & object), sentMs };
       if (answer?.ok === false && FINAL_CODES.includes(answer.code)) {
-        expect(answer.code).toBe(ErrorCode.LOCKEXPIRED);
+        expect(`${method}: ${answer.message}`).toMatch(/^CompleteItem: .* no longer held/);
         return null;
       }
     }

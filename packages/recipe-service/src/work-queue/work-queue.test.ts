@@ -41,6 +41,7 @@ test('items are taken by priority and then by age, and nothing is left behind', 
 test('a put that is repeated on every replica adds one item', () => {
   const request = { path, id: world.newId(), data: encodeUtf8('a') };
   for (const call of [1, 2, 3].map((id) => world.start(id, 'PutItem', request))) expect(world.answerOf(call).ok).toBe(true);
+  for (const id of [1, 2, 3]) world.call(id, 'PutItem', request);
   expect(world.children(`${path}/entries`)).toEqual(['entry-100-0000000000']);
 });
 
