@@ -77,7 +77,7 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
   ],
   ['metrics that know a part', 'telemetry-imports', 'packages/telemetry/src/part.ts', "import '../../raft/src/faultless';"],
   ['a supervisor that needs a library', 'local-imports', 'packages/local-cluster/src/library.ts', "import '@grpc/grpc-js';"],
-  ['a console that reads what it passes on', 'console-imports', 'packages/console/src/reader.ts', "import '../../wire/src/faultless';"],
+  ['a console with the inside of a replica', 'console-imports', 'packages/console/src/reader.ts', "import '../../engine/src/faultless';"],
   ['a page with the inside of a replica', 'page-imports', 'packages/console/page/inside.ts', "import '../../engine/src/faultless';"],
   [
     'two files that import each other',

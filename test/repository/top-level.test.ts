@@ -35,7 +35,7 @@ const files = repositoryFiles();
 
   it('uses specific, kebab-case file names', () => {
     const namesRequiredByTools =
-      /(^|\/)(README|DESIGN|SECURITY|LICENSE|Dockerfile|Cargo\.(toml|lock)|Chart\.yaml|NOTES\.txt|cert-manager\/|\.[a-z]+)|\.java$/;
+      /(^|\/)(README|DESIGN|SECURITY|LICENSE|Dockerfile|Cargo\.(toml|lock)|Chart\.yaml|NOTES\.txt|cert-manager\/|META-INF\/|\.[a-z]+)|\.java$/;
     const emptyWords = /(^|[/.-])(utils?|helpers?|manager|common|misc|shared)([/.-]|$)/;
     const violations = files.filter((file) => !namesRequiredByTools.test(file) && (/[A-Z]/.test(file) || emptyWords.test(file)));
     expect(violations).toEqual([]);

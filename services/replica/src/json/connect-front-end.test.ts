@@ -313,8 +313,8 @@ describe('JSON over HTTP', () => {
       expect([status, headers['content-type']]).toEqual([200, 'application/x-ndjson']);
       const lines = body.toString().trimEnd().split('\n');
       expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
-        { events: [], zxid: '1', cursor: '' },
-        { events: [], zxid: '2', cursor: '' },
+        { events: [], zxid: '1', cursor: '', clearPrefixes: [], consistent: false },
+        { events: [], zxid: '2', cursor: '', clearPrefixes: [], consistent: false },
         {
           error: { code: 'unavailable', message: 'going down' },
           metadata: { 'grove-error': ['CONNECTIONLOSS'], 'grove-retry-after-ms': ['100'] },
@@ -327,8 +327,8 @@ describe('JSON over HTTP', () => {
       const type = { 'content-type': 'application/connect+json' };
       const { body } = await callMethod('Watch', framed(Buffer.from('{"path": "/fails"}')), type);
       expect(unframed(body).map(([flags, message]) => [flags, JSON.parse(message.toString()) as unknown])).toEqual([
-        [0, { events: [], zxid: '1', cursor: '' }],
-        [0, { events: [], zxid: '2', cursor: '' }],
+        [0, { events: [], zxid: '1', cursor: '', clearPrefixes: [], consistent: false }],
+        [0, { events: [], zxid: '2', cursor: '', clearPrefixes: [], consistent: false }],
         [
           2,
           {
