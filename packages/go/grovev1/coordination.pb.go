@@ -7656,7 +7656,9 @@ func (x *WatchResponse) GetClusterId() string {
 type OpenSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The requested timeout in milliseconds; 0 for the server's default.
-	TimeoutMs     int32 `protobuf:"varint,1,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
+	TimeoutMs int32 `protobuf:"varint,1,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
+	// The caller's credentials, which authorize only this call. The other fields are ignored.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7696,6 +7698,13 @@ func (x *OpenSessionRequest) GetTimeoutMs() int32 {
 		return x.TimeoutMs
 	}
 	return 0
+}
+
+func (x *OpenSessionRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
 }
 
 // OpenSessionResponse describes the new session.
@@ -8779,10 +8788,11 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"consistent\x12\"\n" +
 	"\n" +
 	"cluster_id\x18\x0f \x01(\tH\x00R\tclusterId\x88\x01\x01B\r\n" +
-	"\v_cluster_id\"3\n" +
+	"\v_cluster_id\"^\n" +
 	"\x12OpenSessionRequest\x12\x1d\n" +
 	"\n" +
-	"timeout_ms\x18\x01 \x01(\x05R\ttimeoutMs\"\x8e\x01\n" +
+	"timeout_ms\x18\x01 \x01(\x05R\ttimeoutMs\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x8e\x01\n" +
 	"\x13OpenSessionResponse\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x03R\tsessionId\x12%\n" +
@@ -9192,63 +9202,64 @@ var file_grove_v1_coordination_proto_depIdxs = []int32{
 	3,   // 148: grove.v1.WatchRequest.types:type_name -> grove.v1.EventType
 	10,  // 149: grove.v1.WatchRequest.call:type_name -> grove.v1.CallOptions
 	83,  // 150: grove.v1.WatchResponse.events:type_name -> grove.v1.WatchEvent
-	78,  // 151: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
-	11,  // 152: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
-	13,  // 153: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
-	15,  // 154: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
-	17,  // 155: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
-	19,  // 156: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
-	21,  // 157: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
-	23,  // 158: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
-	26,  // 159: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
-	32,  // 160: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
-	35,  // 161: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
-	37,  // 162: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
-	39,  // 163: grove.v1.CoordinationService.AdvanceSequence:input_type -> grove.v1.AdvanceSequenceRequest
-	41,  // 164: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
-	43,  // 165: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
-	45,  // 166: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
-	48,  // 167: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
-	53,  // 168: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
-	56,  // 169: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
-	58,  // 170: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
-	60,  // 171: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
-	87,  // 172: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
-	89,  // 173: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
-	91,  // 174: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
-	93,  // 175: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
-	95,  // 176: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
-	79,  // 177: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
-	12,  // 178: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
-	14,  // 179: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
-	16,  // 180: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
-	18,  // 181: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
-	20,  // 182: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
-	22,  // 183: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
-	25,  // 184: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
-	28,  // 185: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
-	34,  // 186: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
-	36,  // 187: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
-	38,  // 188: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
-	40,  // 189: grove.v1.CoordinationService.AdvanceSequence:output_type -> grove.v1.AdvanceSequenceResponse
-	42,  // 190: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
-	44,  // 191: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
-	46,  // 192: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
-	50,  // 193: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
-	54,  // 194: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
-	57,  // 195: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
-	59,  // 196: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
-	62,  // 197: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
-	88,  // 198: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
-	90,  // 199: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
-	92,  // 200: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
-	94,  // 201: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
-	96,  // 202: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
-	177, // [177:203] is the sub-list for method output_type
-	151, // [151:177] is the sub-list for method input_type
-	151, // [151:151] is the sub-list for extension type_name
-	151, // [151:151] is the sub-list for extension extendee
-	0,   // [0:151] is the sub-list for field type_name
+	10,  // 151: grove.v1.OpenSessionRequest.call:type_name -> grove.v1.CallOptions
+	78,  // 152: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
+	11,  // 153: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
+	13,  // 154: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
+	15,  // 155: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
+	17,  // 156: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
+	19,  // 157: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
+	21,  // 158: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
+	23,  // 159: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
+	26,  // 160: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
+	32,  // 161: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
+	35,  // 162: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
+	37,  // 163: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
+	39,  // 164: grove.v1.CoordinationService.AdvanceSequence:input_type -> grove.v1.AdvanceSequenceRequest
+	41,  // 165: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
+	43,  // 166: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
+	45,  // 167: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
+	48,  // 168: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
+	53,  // 169: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
+	56,  // 170: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
+	58,  // 171: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
+	60,  // 172: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
+	87,  // 173: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
+	89,  // 174: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
+	91,  // 175: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
+	93,  // 176: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
+	95,  // 177: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
+	79,  // 178: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
+	12,  // 179: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
+	14,  // 180: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
+	16,  // 181: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
+	18,  // 182: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
+	20,  // 183: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
+	22,  // 184: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
+	25,  // 185: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
+	28,  // 186: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
+	34,  // 187: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
+	36,  // 188: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
+	38,  // 189: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
+	40,  // 190: grove.v1.CoordinationService.AdvanceSequence:output_type -> grove.v1.AdvanceSequenceResponse
+	42,  // 191: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
+	44,  // 192: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
+	46,  // 193: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
+	50,  // 194: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
+	54,  // 195: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
+	57,  // 196: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
+	59,  // 197: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
+	62,  // 198: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
+	88,  // 199: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
+	90,  // 200: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
+	92,  // 201: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
+	94,  // 202: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
+	96,  // 203: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
+	178, // [178:204] is the sub-list for method output_type
+	152, // [152:178] is the sub-list for method input_type
+	152, // [152:152] is the sub-list for extension type_name
+	152, // [152:152] is the sub-list for extension extendee
+	0,   // [0:152] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_coordination_proto_init() }

@@ -585,7 +585,7 @@ describe('messages that use the generated code', () => {
       maxAclBytesAsked: 19,
     };
     expect(plain(wire.decodeOpenSessionResponse(wire.encodeOpenSessionResponse(grant)))).toEqual(plain(grant));
-    expect(wire.decodeOpenSessionRequest(wire.encodeOpenSessionRequest({ timeoutMs: 3 }))).toEqual({ timeoutMs: 3 });
+    expect(wire.decodeOpenSessionRequest(wire.encodeOpenSessionRequest({ timeoutMs: 3 }))).toMatchObject({ timeoutMs: 3 });
     expect(plain(wire.decodeKeepAliveRequest(wire.encodeKeepAliveRequest(credentials)))).toEqual(plain(credentials));
     expect(wire.decodeKeepAliveResponse(wire.encodeKeepAliveResponse({ confirmedMsAgo: 1, timeoutMs: 2, zxid: 3 }))).toEqual({
       confirmedMsAgo: 1,

@@ -1,3 +1,4 @@
+import type { Messages } from './generated/messages';
 import { messageCodec } from './client/message-codec';
 import type { WatchRequest } from './client/watch';
 import { fromStatusMessage, toStatusMessage } from './maintenance/replica-status';
@@ -43,7 +44,7 @@ export function encodeOpenSessionRequest(request: { readonly timeoutMs: number }
   return messageCodec.encode('OpenSessionRequest', request);
 }
 
-export function decodeOpenSessionRequest(bytes: Uint8Array): { readonly timeoutMs: number } | null {
+export function decodeOpenSessionRequest(bytes: Uint8Array): Messages['OpenSessionRequest'] | null {
   return messageCodec.decode('OpenSessionRequest', bytes);
 }
 

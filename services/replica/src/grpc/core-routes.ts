@@ -37,8 +37,8 @@ const IMPORT_EXTRA_BYTES = 512 * 1024;
 export function coordinationRoutes(engine: EngineApi, options: EngineOptions): UnaryRoutes {
   return {
     ...operationRoutes(engine),
-    OpenSession: route(decodeOpenSessionRequest, ({ timeoutMs }, reply, caller) =>
-      engine.openSession(timeoutMs, respondToSession(reply, encodeOpenSessionResponse), caller),
+    OpenSession: route(decodeOpenSessionRequest, ({ timeoutMs, call }, reply, caller) =>
+      engine.openSession(timeoutMs, respondToSession(reply, encodeOpenSessionResponse), caller, undefined, call.credentials),
     ),
     KeepAlive: route(decodeKeepAliveRequest, (request, reply, caller) =>
       engine.keepAlive(request, respondToSession(reply, encodeKeepAliveResponse), caller),

@@ -1172,10 +1172,12 @@ class WatchResponse(_message.Message):
     def __init__(self, events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., clear_prefixes: _Optional[_Iterable[str]] = ..., consistent: bool = ..., cluster_id: _Optional[str] = ...) -> None: ...
 
 class OpenSessionRequest(_message.Message):
-    __slots__ = ("timeout_ms",)
+    __slots__ = ("timeout_ms", "call")
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    CALL_FIELD_NUMBER: _ClassVar[int]
     timeout_ms: int
-    def __init__(self, timeout_ms: _Optional[int] = ...) -> None: ...
+    call: CallOptions
+    def __init__(self, timeout_ms: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class OpenSessionResponse(_message.Message):
     __slots__ = ("session_id", "session_secret", "timeout_ms", "zxid")

@@ -12,6 +12,10 @@ public record Acl(String identity, int permissions) {
     }
 
     Coordination.Acl encode() {
+        if (identity.startsWith("digest:") && !identity.matches("digest:[^:]*:[A-Za-z0-9+/]{27,}=*")) {
+            throw new IllegalArgumentException(
+                    "a digest identity needs a hash instead of the password; use \"auth:\" for the client's own identities");
+        }
         String[] parts = identity.split(":", 2);
         var encoded = Coordination.Identity.newBuilder().setScheme(parts[0]).setId(parts.length > 1 ? parts[1] : "");
         return Coordination.Acl.newBuilder()

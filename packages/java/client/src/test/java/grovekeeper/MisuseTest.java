@@ -29,6 +29,11 @@ class MisuseTest {
     }
 
     @Test
+    void anAclNeverStoresAPlainPassword() {
+        assertThrows(IllegalArgumentException.class, () -> new Acl("digest:bob:secret", Acl.ALL).encode());
+    }
+
+    @Test
     void syncWaitsForQueuedWrites() throws Exception {
         try (var grove = builder(replica.endpoints()).connect();
                 var cache = grove.cache("/queued")) {

@@ -62,6 +62,24 @@ class SecurityTest {
     }
 
     @Test
+    void aDigestCredentialOpensASessionInAClosedCluster() throws Exception {
+        var options = new GroveOptions().withSetting("superuser-digest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        try (var closed = GroveReplica.start(options);
+                var grove =
+                        builder(closed.endpoints()).digest("super", "secret").connect()) {
+            grove.create(
+                    "/zookeeper/access",
+                    bytes(
+                            "{\"anonymous\": false, \"users\": [], \"roles\": [{\"name\": \"admin\", \"members\": [\"x509:CN=a\"]}], \"rules\": []}"),
+                    CreateOption.acl(List.of(new Acl("role:admin", Acl.ALL))));
+            assertThrows(GroveException.class, () -> builder(closed.endpoints()).connect());
+            try (var lock = grove.lock("/lock")) {
+                assertTrue(lock.isHeld());
+            }
+        }
+    }
+
+    @Test
     void rejectsAKeyOfAnotherCertificate() throws Exception {
         var builder = builder(replica.endpoints())
                 .tlsCertificate(
