@@ -14,15 +14,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RateLimitTest {
     @RegisterExtension
-    static final GroveExtension replica =
-            new GroveExtension(new GroveOptions().withSetting("identity-requests-max-per-second", 20));
+    static final GroveExtension replica = new GroveExtension(new GroveOptions()
+            .withSetting("identity-requests-max-per-second", 20)
+            .withSetting("superuser-digest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4="));
 
     @Test
     void theRateLimitNeitherCostsALockNorHidesItsDeletion() throws Exception {
         var readers = Executors.newCachedThreadPool();
         var builder = builder(replica.endpoints()).digest("ann", "secret").sessionTimeout(Duration.ofSeconds(4));
+        // Any other client from this address would share the exhausted limit.
         try (var grove = builder.connect();
-                var admin = builder(replica.endpoints()).connect()) {
+                var admin =
+                        builder(replica.endpoints()).digest("super", "secret").connect()) {
             List<Lock> kept = List.of(grove.lock("/a"), grove.lock("/b"));
             Lock deleted = grove.lock("/c");
             for (int i = 0; i < 40; i++) {
