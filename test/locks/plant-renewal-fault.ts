@@ -8,6 +8,9 @@ interface HoldCallSteps {
   confirm(lockNode: unknown): Task<unknown>;
 }
 
+/** A check that had to wait for the leader takes at least this long. */
+const WAIT_MS_MIN = 10;
+
 /**
  * Injects a deliberate bug: the Hold RPC checks that the session is alive first, and reads the lock node only if that check had to wait.
  * The RPC can therefore return HELD for a lock node that has been deleted.
@@ -19,6 +22,6 @@ export function plantRenewalFault(): void {
     const { clock } = this.deps.ports;
     const startMs = clock.nowMs();
     yield* this.confirm(lockNode);
-    if (clock.nowMs() > startMs) yield* verify.call(this, lockNode);
+    if (clock.nowMs() - startMs >= WAIT_MS_MIN) yield* verify.call(this, lockNode);
   };
 }
