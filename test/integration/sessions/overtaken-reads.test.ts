@@ -156,8 +156,11 @@ test('a resent read fails if the history has been purged', async () => {
   const read = overtake(
     () => client.getData('/purged').catch((error: unknown) => error),
     async () => {
+      // A purge can take so long that the client would leave its silent connection, and resend the read too early.
+      network.partition();
       await admin.setData('/purged', 'new');
       await admin.history.purge();
+      network.heal();
     },
   );
   expect(await read).toBeInstanceOf(ReadOvertakenError);
