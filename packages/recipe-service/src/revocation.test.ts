@@ -245,7 +245,7 @@ describe("in the caller's own session", () => {
     expect(world.call(2, 'TakeItem', { path: worker.path, id: idOf('next') }, ROOT)).toMatchObject({ state: 'held', attempt: 2 });
   });
 
-  test('a worker whose znode is deleted after its ID was forgotten is told to use a new ID', () => {
+  test('a worker whose znode is deleted after its ID was forgotten gets LOST', () => {
     const { world, root, session, token } = withSession();
     const worker = workerIn(session, token);
     for (let waitedMs = 0; waitedMs <= REQUEST_ID_KEPT_MS + 10_000; waitedMs += 2_000) {
