@@ -2,6 +2,8 @@ package grove
 
 import (
 	"context"
+	"math/rand/v2"
+	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
 )
@@ -93,7 +95,8 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 		if codeOf(err) != ErrBadVersion {
 			return Node{}, err
 		}
-		sleep(ctx, backoff(conflicts)/4)
+		// The limit quadruples, so that ten times as many contenders cost each of them fewer than two further attempts.
+		sleep(ctx, rand.N(4*time.Millisecond<<min(2*conflicts, 8)))
 	}
 }
 

@@ -44,6 +44,7 @@ export type { TlsOptions } from './tls';
 export { currentPems } from './tls-options';
 export { writeOnce } from './unary-write';
 export type { WriteOnceOptions } from './unary-write';
+export { conflictDelayMs } from './update';
 export type { Updater } from './update';
 export { WatchStream, watchStream } from './watch-stream';
 export type { WatchStreamOptions } from './watch-stream';

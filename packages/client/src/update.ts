@@ -18,9 +18,14 @@ interface UpdateTarget {
   put(path: string, data: DataInput, options: ClientPutOptions): Promise<PutResult>;
 }
 
-/** After a conflict, the delay is random, up to a limit that starts at the minimum and doubles with each further conflict. */
-const BACKOFF_MS_MIN = 4;
-const BACKOFF_MS_MAX = 1_000;
+/**
+ * Returns the random delay after a compare-and-set has failed for the first time (0) or again. The limit quadruples up to a second, so that
+ * ten times as many contenders cost each of them fewer than two further attempts.
+ * @internal
+ */
+export function conflictDelayMs(conflicts: number): number {
+  return Math.random() * Math.min(1_000, 4 ** (conflicts + 1));
+}
 
 /** Implements `GroveClient.update`. */
 export async function update(
@@ -50,6 +55,6 @@ export async function update(
     } catch (error) {
       if (!(error instanceof GroveError && error.code === ErrorCode.BADVERSION)) throw error;
     }
-    await sender.whileOpen(pause(Math.random() * Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** conflicts), signal));
+    await sender.whileOpen(pause(conflictDelayMs(conflicts), signal));
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/client';
+import { ErrorCode, conflictDelayMs } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { textOf } from './cached-znodes';
@@ -6,6 +6,9 @@ import { hasCode } from './errors';
 import type { Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 import { checkedPath, createWithParents, retryThrottled } from './znodes';
+
+/** The last addition that a session has begun, by path. Its additions take turns, because they would only conflict with each other. */
+const lastAdditions = new WeakMap<GroveClient, Map<string, Promise<unknown>>>();
 
 /** An atomic integer counter, stored as decimal text in a znode. Compatible with kazoo's Counter. */
 export class Counter {
@@ -37,12 +40,21 @@ export class Counter {
    */
   async add(difference = 1, options: WaitOptions = {}): Promise<number> {
     if (typeof (difference as unknown) !== 'number') throw new TypeError(`difference must be a number, not ${typeof difference}`);
-    return this.sessions.writes.track(boundedCall(this.path, options, (signal) => this.addUnlessAborted(difference, signal)));
+    return this.sessions.writes.track(boundedCall(this.path, options, (signal) => this.addInTurn(difference, signal)));
   }
 
-  private async addUnlessAborted(difference: number, signal: AbortSignal): Promise<number> {
-    const client = await this.sessions.writer(this.path);
-    for (;;) {
+  private async addInTurn(difference: number, signal: AbortSignal): Promise<number> {
+    const { path } = this;
+    const client = await this.sessions.writer(path);
+    const last = lastAdditions.get(client) ?? new Map<string, Promise<unknown>>();
+    const add = (): Promise<number> => this.addUnlessAborted(client, difference, signal);
+    const added = last.get(path)?.then(add, add) ?? add();
+    lastAdditions.set(client, last.set(path, added));
+    return added.finally(() => last.get(path) === added && last.delete(path));
+  }
+
+  private async addUnlessAborted(client: GroveClient, difference: number, signal: AbortSignal): Promise<number> {
+    for (let conflicts = 0; ; conflicts += 1) {
       const { value, version } = await this.read(client.unordered, 'local');
       signal.throwIfAborted();
       const next = value + difference;
@@ -56,6 +68,7 @@ export class Counter {
         // writer's change.
         if (!hasCode(error, ErrorCode.BADVERSION, ErrorCode.NODEEXISTS, ErrorCode.NONODE)) throw error;
       }
+      await this.sessions.sleep(conflictDelayMs(conflicts));
     }
   }
 

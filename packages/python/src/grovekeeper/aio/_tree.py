@@ -213,7 +213,7 @@ class Tree:
         deadline = self._connection.deadline(timeout)
         read = pb.Request(get_data=pb.GetDataRequest(path=checked_path(path)))
         write = pb.PutRequest(path=path, parents=checked_flag("parents", parents), acl=encode_acl(acl))
-        backoff = 0.004
+        backoff = 0.001
         while True:
             try:
                 found = (await self._read(read, path, deadline, linearizable=True, is_ordered=False)).get_data
@@ -225,7 +225,7 @@ class Tree:
             try:
                 written = await self.pipeline._put(write, deadline)._repeated()
             except BadVersionError:
-                backoff = min(backoff * 2, 0.25)
+                backoff = min(backoff * 4, 0.25)
                 if now() + 2 * backoff >= self._connection.queue.due(deadline):
                     raise
                 await sleep(random.uniform(0, backoff))

@@ -227,7 +227,7 @@ public sealed class Znodes permits GroveClient {
             } catch (GroveException.BadVersion conflict) {
                 // The next read sees the conflicting write, because the error has reported its zxid.
                 // A random pause of some round trips keeps several clients from conflicting again.
-                long pause = Math.min(Deadline.TICK, (System.nanoTime() - began) << Math.min(conflicts + 1, 6));
+                long pause = Math.min(Deadline.TICK, (System.nanoTime() - began) << Math.min(2 * conflicts + 1, 9));
                 deadline.sleep(ThreadLocalRandom.current().nextLong(pause + 1));
             }
         }
