@@ -2,7 +2,7 @@ import { newUser, terminateSession } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
 import { unaryCall } from '../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
-import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
+import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';

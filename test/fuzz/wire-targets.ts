@@ -4,19 +4,13 @@ import {
   decodeAppend,
   decodeCloseSessionRequest,
   decodeControl,
-  decodeFeatureLevelRaised,
   decodeKeepAliveRequest,
   decodeOpenSessionRequest,
   decodeOperation,
-  decodeSessionAttached,
-  decodeSessionAuthenticated,
-  decodeSessionOpened,
-  decodeSessionsExpired,
   decodeSnapshot,
   decodeUnaryResponse,
   decodeWatchRequest,
   decodeWatchResponse,
-  decodeZnodesReaped,
   encodeAppend,
   encodeBlockBody,
   encodeControl,
@@ -42,6 +36,14 @@ import {
   decodeCursor,
   encodeCursor,
 } from '@grove/wire';
+import {
+  decodeFeatureLevelRaised,
+  decodeSessionAttached,
+  decodeSessionAuthenticated,
+  decodeSessionOpened,
+  decodeSessionsExpired,
+  decodeZnodesReaped,
+} from '@grove/wire/dist/testing/codecs';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';
 import { randomValues } from '@grove/wire/dist/testing/random-values';

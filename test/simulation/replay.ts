@@ -4,18 +4,20 @@ import type { ReferenceAnswer, ReferenceChange, ReferenceListing } from '@grove/
 import {
   EntryKind,
   ErrorCode,
-  decodeFeatureLevelRaised,
   decodeOperation,
-  decodeSessionAttached,
-  decodeSessionAuthenticated,
-  decodeSessionOpened,
-  decodeSessionsExpired,
-  decodeZnodesReaped,
   visitBlockBody,
   type BlockBodyVisitor,
   type GetChildrenOperation,
   type Operation,
 } from '@grove/wire';
+import {
+  decodeFeatureLevelRaised,
+  decodeSessionAttached,
+  decodeSessionAuthenticated,
+  decodeSessionOpened,
+  decodeSessionsExpired,
+  decodeZnodesReaped,
+} from '@grove/wire/dist/testing/codecs';
 import { bodyOfBlock, levelOfBlock, type DurableBlock } from './environment/durable-log';
 import { textOf, type RequestRecord } from './history';
 

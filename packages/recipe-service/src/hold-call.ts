@@ -137,9 +137,7 @@ export class HoldCall {
     const { order } = yield* this.readQueue(token);
     let name = order.find(keys.prefix);
     if (name === null && token === 0) {
-      const outcome = yield* request.release
-        ? valueOf<IdAlreadyUsed | null>((done) => nodeCreator.consumeId(request, keys, auth, done))
-        : this.create(order);
+      const outcome = yield* request.release ? nodeCreator.consumeId(request, keys, auth) : this.create(order);
       if (outcome !== null && 'lockNode' in outcome) return { ...outcome, isCreated: true };
       // The ID was used before, possibly in a call to another replica.
       if (outcome !== null) name = (yield* this.readQueue(outcome.takenZxid)).order.find(keys.prefix);

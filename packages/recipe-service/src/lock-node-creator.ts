@@ -1,11 +1,13 @@
 import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
 import { ErrorCode, causeOf, type HoldRequest } from '@grove/wire';
-import type { Confirmation, SessionKey } from './confirmation';
+import type { Confirmation } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
 import { childOf } from './path-queue';
 import type { LockNodeKeys } from './lock-node-keys';
 import { createLockPath } from './lock-path';
+import { UNKNOWN_OUTCOME_CODES, createOwnedNode } from './owned-node';
 import type { RecipeServicePorts, Result, CallerAuth } from './ports';
+import { fail, runTask, type Task } from './task';
 import type { TreeCalls } from './tree-calls';
 
 /**
@@ -33,20 +35,11 @@ export interface LockNodeRequest {
   readonly done: (result: Result<CreatedLockNode | IdAlreadyUsed>) => void;
 }
 
-/**
- * Errors after which it is unknown whether the lock node was created. The session is then left open, and it expires unless a retry of the
- * call continues to use it.
- */
-export const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
 /** If creating the lock node fails with one of these errors, the caller's ID cannot be used again. A retry with a new ID may succeed. */
 const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
 const NO_BYTES = new Uint8Array(0);
 
-/**
- * Creates lock nodes, in the caller's session or each in a new one. If several replicas serve the same caller concurrently, they all send a create with the
- * same request ID. The first create succeeds, and the state machine then rejects that request ID if any other session uses it. A replica
- * that loses this race closes its session and uses the znode that the winner created.
- */
+/** Creates lock nodes. A creation outlasts a cancelled call, so that it can close a session that nobody needs. */
 export class LockNodeCreator {
   /**
    * The lock nodes that are being created, by name prefix. A retry that arrives while its node is being created waits for the same result.
@@ -67,98 +60,36 @@ export class LockNodeCreator {
     }
     const creations = [creation];
     this.inProgress.set(prefix, creations);
-    const done = (result: Result<CreatedLockNode | IdAlreadyUsed>): void => {
+    const isNeeded = (): boolean => creations.some((each) => each.isNeeded());
+    runTask(this.create(creation, isNeeded), (result) => {
       this.inProgress.delete(prefix);
       for (const each of creations) if (each.isNeeded()) each.done(result);
-    };
-    if (creation.exists) this.open(creation, creations, done);
-    else {
-      const shouldContinue = (): boolean => creations.some((each) => each.isNeeded());
-      createLockPath(this.calls, creation.request.path, creation.auth, shouldContinue, (failure) =>
-        failure === null ? this.open(creation, creations, done) : done(failure),
-      );
-    }
+    });
   }
 
   /**
    * Marks the caller's ID as used. If the caller's first call is still delayed in the network, that call can then no longer create a lock
    * node. The result is null if the ID had not been used before.
    */
-  consumeId(
-    { path, session }: HoldRequest,
-    { requestId }: LockNodeKeys,
-    auth: CallerAuth,
-    done: (result: Result<IdAlreadyUsed | null>) => void,
-  ): void {
-    this.calls.do(
-      // The result of this `check` operation is irrelevant. The write is sent only so that the cluster records its request ID as used.
-      { type: 'multi', parts: [{ type: 'check', path, version: null }] },
-      auth,
-      ({ code, message, retryAfterMs, zxid }) => {
-        if (UNKNOWN_OUTCOME_CODES.includes(code) || code === ErrorCode.THROTTLEDOP) done({ ok: false, code, message, retryAfterMs });
-        else done({ ok: true, value: code === ErrorCode.BADARGUMENTS ? { takenZxid: zxid } : null });
-      },
-      { requestId, ...(session !== undefined && { session, isOwn: true }) },
-    );
+  *consumeId({ path, session }: HoldRequest, { requestId }: LockNodeKeys, auth: CallerAuth): Task<IdAlreadyUsed | null> {
+    // The result of this `check` operation is irrelevant. The write is sent only so that the cluster records its request ID as used.
+    const details = { requestId, ...(session !== undefined && { session, isOwn: true }) };
+    const answer = yield* this.calls.run({ type: 'multi', parts: [{ type: 'check', path, version: null }] }, auth, 'any', details);
+    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP].includes(answer.code)) fail(answer);
+    return answer.code === ErrorCode.BADARGUMENTS ? { takenZxid: answer.zxid } : null;
   }
 
-  private open(creation: LockNodeRequest, creations: readonly LockNodeRequest[], done: LockNodeRequest['done']): void {
-    const { engine, clock } = this.ports;
-    const { request, keys, auth } = creation;
-    if (request.session !== undefined) {
-      this.create(creation, request.session, null, done);
-      return;
-    }
-    // Use the current time as the time at which the leader confirmed the session. This is a safe lower bound, because the session is
-    // created after this point.
-    const atMs = clock.nowMs();
-    const opened = (result: Parameters<Parameters<typeof engine.openSession>[1]>[0]): void => {
-      if (!result.ok) {
-        done(result);
-        return;
-      }
-      const { sessionId, sessionSecret, timeoutMs } = result.value;
-      const session = { sessionId, sessionSecret };
-      if (creations.some(({ isNeeded }) => isNeeded())) this.create(creation, session, { atMs, timeoutMs }, done);
-      else {
-        this.close(session);
-        done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' });
-      }
-    };
-    engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), auth.caller, keys.secret, auth.credentials);
-  }
-
-  private create(
-    { request, keys, auth }: LockNodeRequest,
-    session: SessionKey,
-    confirmation: Confirmation | null,
-    done: LockNodeRequest['done'],
-  ): void {
+  private *create({ request, keys, auth, exists }: LockNodeRequest, isNeeded: () => boolean): Task<CreatedLockNode | IdAlreadyUsed> {
+    const { path, session: own, timeoutMs, zxidBeforeFirstAttempt = 0 } = request;
+    if (!exists) yield* createLockPath(this.calls, path, auth, isNeeded);
     const kind = request.kind ?? 'exclusive';
     const tag = kind === 'exclusive' && request.election === true ? ELECTION_TAG : nameTag(kind, request.permits);
-    const path = childOf(request.path, `${keys.prefix}${tag}`);
-    this.calls.do(
-      { type: 'create', path, data: request.data ?? NO_BYTES, kind: 'ephemeral', sequential: true },
-      auth,
-      ({ code, message, retryAfterMs, zxid, result }) => {
-        if (result !== null) {
-          const lockNode = { znode: result.path, token: result.stat.czxid, sessionId: session.sessionId };
-          done({ ok: true, value: { lockNode, confirmation } });
-          return;
-        }
-        // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
-        if (request.session === undefined && !UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
-        // A failed create also uses up the caller's ID. A create can fail, for example, if the empty lock path was deleted automatically
-        // after it was read.
-        if (ID_CONSUMING_CODES.includes(code) || causeOf(message) === 'REQUEST_ID_REUSED') done({ ok: true, value: { takenZxid: zxid } });
-        else done({ ok: false, code, message, retryAfterMs });
-      },
-      { session, requestId: keys.requestId, zxidBeforeFirstAttempt: request.zxidBeforeFirstAttempt ?? 0 },
-    );
-  }
-
-  /** Closes the session. Errors are ignored, because a session that is not closed eventually expires. */
-  private close(session: SessionKey): void {
-    this.ports.engine.closeSession(session, () => undefined);
+    const node = { path: childOf(path, `${keys.prefix}${tag}`), data: request.data ?? NO_BYTES, sequential: true };
+    const owner = { keys, auth, own, timeoutMs, isNeeded };
+    const { answer, sessionId, confirmation } = yield* createOwnedNode(this.ports, this.calls, owner, node, { zxidBeforeFirstAttempt });
+    const { code, message, zxid, result } = answer;
+    if (result !== null) return { lockNode: { znode: result.path, token: result.stat.czxid, sessionId }, confirmation };
+    // A failed create also uses up the caller's ID, for example if the empty lock path was deleted automatically after it was read.
+    return ID_CONSUMING_CODES.includes(code) || causeOf(message) === 'REQUEST_ID_REUSED' ? { takenZxid: zxid } : fail(answer);
   }
 }

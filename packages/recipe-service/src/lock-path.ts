@@ -1,59 +1,38 @@
 import { CREATED_PARENTS_MAX } from '@grove/engine';
 import { ErrorCode, type Acl } from '@grove/wire';
-import type { Failure, CallerAuth } from './ports';
+import type { CallerAuth } from './ports';
+import { check, fail, type Task } from './task';
 import type { CallDetails, TreeCalls } from './tree-calls';
 
-const NO_BYTES = new Uint8Array(0);
-const CALLER_LEFT: Failure = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' };
-const TOO_DEEP: Failure = {
-  ok: false,
-  code: ErrorCode.BADARGUMENTS,
-  message: `the path has more than ${CREATED_PARENTS_MAX} missing parents: create them first`,
-};
+export const CALLER_LEFT = { code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' };
+const TOO_DEEP = `the path has more than ${CREATED_PARENTS_MAX} missing parents: create them first`;
 
 /**
- * Creates a lock path and its missing parents as container znodes. Writes at most two log entries per znode, and stops if the caller
- * disconnects.
+ * Creates a lock path and its missing parents as container znodes. Writes at most two log entries per znode, and stops once `isNeeded`
+ * returns false.
  */
-export function createLockPath(
+export function* createLockPath(
   calls: TreeCalls,
   path: string,
   auth: CallerAuth,
-  shouldContinue: () => boolean,
-  done: (failure: Failure | null) => void,
+  isNeeded: () => boolean,
   { acl = [], ...details }: Pick<CallDetails, 'session'> & { readonly acl?: readonly Acl[] } = {},
-): void {
-  const create = (each: string, parentsLeft: number, callback: typeof done, hasParent = false): void => {
-    if (!shouldContinue()) {
-      callback(CALLER_LEFT);
-      return;
-    }
-    calls.do(
-      { type: 'create', path: each, data: NO_BYTES, kind: 'container', sequential: false, acl },
-      auth,
-      ({ code, message, retryAfterMs }) => {
-        const isMissing = code === ErrorCode.NONODE;
-        if (code === ErrorCode.OK || code === ErrorCode.NODEEXISTS || (isMissing && hasParent)) callback(null);
-        else if (!isMissing) callback({ ok: false, code, message, retryAfterMs });
-        else if (parentsLeft === 0) callback(TOO_DEEP);
-        else {
-          const parent = each.slice(0, each.lastIndexOf('/'));
-          create(parent, parentsLeft - 1, (failure) => (failure === null ? create(each, 0, callback, true) : callback(failure)));
-        }
-      },
-      details,
-    );
-  };
-  const start = (): void => create(path, CREATED_PARENTS_MAX, done);
-  // At most CREATED_PARENTS_MAX parents are created, so the ancestor above them must already exist. Check that ancestor first, so that a
-  // path that is too deep is rejected without any write to the log.
-  const anchor = path
-    .split('/')
-    .slice(0, -CREATED_PARENTS_MAX - 1)
-    .join('/');
-  if (anchor === '') start();
-  else {
-    const onRead = ({ code }: { readonly code: number }): void => (code === ErrorCode.NONODE ? done(TOO_DEEP) : start());
-    calls.do({ type: 'exists', path: anchor, watch: false }, auth, onRead, { ...details, linearizable: true });
+): Task<void> {
+  /** Returns false if the parent is missing. */
+  function* create(each: string): Task<boolean> {
+    if (!isNeeded()) fail(CALLER_LEFT);
+    const operation = { type: 'create', path: each, data: new Uint8Array(0), kind: 'container', sequential: false, acl } as const;
+    return (yield* calls.run(operation, auth, [ErrorCode.NODEEXISTS, ErrorCode.NONODE], details)).code !== ErrorCode.NONODE;
   }
+  const names = path.split('/');
+  const ancestor = (levels: number): string => names.slice(0, Math.max(0, names.length - levels)).join('/');
+  // Check the nearest ancestor that must exist first, so that a path that is too deep is rejected without any write to the log.
+  const anchor = ancestor(CREATED_PARENTS_MAX + 1);
+  if (anchor !== '') {
+    const { code } = yield* calls.run({ type: 'exists', path: anchor, watch: false }, auth, 'any', { ...details, linearizable: true });
+    check(code !== ErrorCode.NONODE, TOO_DEEP);
+  }
+  let levels = 0;
+  while (!(yield* create(ancestor(levels)))) check((levels += 1) <= CREATED_PARENTS_MAX, TOO_DEEP);
+  while (levels > 0) yield* create(ancestor((levels -= 1)));
 }

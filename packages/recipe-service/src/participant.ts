@@ -2,10 +2,10 @@ import { ErrorCode, causeOf } from '@grove/wire';
 import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
 import { confirmSession, recentMs, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
-import { UNKNOWN_OUTCOME_CODES } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
 import { createLockPath } from './lock-path';
-import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
+import { UNKNOWN_OUTCOME_CODES, createOwnedNode } from './owned-node';
+import { asAuthenticated, type CallerAuth, type Result } from './ports';
 import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 
@@ -92,13 +92,8 @@ export class Participant {
   }
 
   /** Creates the request's path and its missing parents as containers. */
-  *createPath(acl: readonly Acl[]): Task<void> {
-    const { deps, request, auth, own } = this;
-    const options = { acl, ...(own && { session: own }) };
-    const failure = yield* awaiting<Failure | null>((resume) =>
-      createLockPath(deps.calls, request.path, auth, () => true, resume, options),
-    );
-    if (failure !== null) fail(failure);
+  createPath(acl: readonly Acl[]): Task<void> {
+    return createLockPath(this.deps.calls, this.request.path, this.auth, () => true, { acl, ...(this.own && { session: this.own }) });
   }
 
   /** Finds or creates the caller's znode, and renews its session. Returns when a wait must end, or null if the znode is gone. */
@@ -186,23 +181,19 @@ export class Participant {
   }
 
   private *create(timeoutMs: number, { quotaWarnsOnly = false, ...options }: NodeOptions): Task<void> {
-    const { engine, clock } = this.deps.ports;
-    const atMs = clock.nowMs();
-    const opened: SessionKey & { readonly timeoutMs?: number } =
-      this.own ??
-      (yield* valueOf<SessionKey & { readonly timeoutMs: number }>((done) =>
-        engine.openSession(timeoutMs, (result) => clock.defer(() => done(result)), this.auth.caller, this.keys.secret),
-      ));
-    const session = { sessionId: opened.sessionId, sessionSecret: opened.sessionSecret };
-    const create = { type: 'create', path: this.znode, kind: 'ephemeral', sequential: false, ...options } as const;
-    const answer = yield* this.call(create, 'any', { ...this.once(), session, quotaWarnsOnly });
-    if (answer.code === ErrorCode.OK) {
-      if (opened.timeoutMs !== undefined) this.confirmation = { atMs, timeoutMs: opened.timeoutMs };
-      return;
-    }
-    const isUsedUp = ['REQUEST_ID_REUSED', 'REQUEST_ID_FORGOTTEN'].includes(causeOf(answer.message) ?? '');
-    // After an unknown outcome, the caller may already use the znode through another replica.
-    if (isUsedUp || !UNKNOWN_OUTCOME_CODES.includes(answer.code)) this.closeSession(session.sessionId);
-    if (!isUsedUp && !CONFLICT_CODES.includes(answer.code)) fail(answer);
+    const { deps, keys, auth, own } = this;
+    const node = { path: this.znode, sequential: false, ...options };
+    const details = { ...this.once(), minZxid: deps.ports.engine.appliedZxid, quotaWarnsOnly };
+    const { answer, sessionId, confirmation } = yield* createOwnedNode(
+      deps.ports,
+      deps.calls,
+      { keys, auth, own, timeoutMs },
+      node,
+      details,
+    );
+    const cause = causeOf(answer.message);
+    if (answer.code === ErrorCode.OK) this.confirmation = confirmation;
+    else if (cause === 'REQUEST_ID_FORGOTTEN') this.closeSession(sessionId);
+    else if (cause !== 'REQUEST_ID_REUSED' && !CONFLICT_CODES.includes(answer.code)) fail(answer);
   }
 }

@@ -1,4 +1,5 @@
-import { ErrorCode, decodeHoldersList, type HoldersList } from '@grove/wire';
+import { ErrorCode, type HoldersList } from '@grove/wire';
+import { decodeHoldersList } from '@grove/wire/dist/testing/codecs';
 import type { CallerAuth } from './index';
 import { ANONYMOUS_CALLER, RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 

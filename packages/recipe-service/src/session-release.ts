@@ -22,7 +22,7 @@ export function* releaseInSession(
   const login = yield* valueOf<readonly string[]>((done) => engine.authenticateInSession(session, connection, [], done));
   const auth = asAuthenticated({ caller: connection, credentials: [] }, login);
   // After either step, this replica has applied the create, or the create can no longer succeed.
-  if (request.token === 0) yield* valueOf((done) => nodeCreator.consumeId(request, keys, auth, done));
+  if (request.token === 0) yield* nodeCreator.consumeId(request, keys, auth);
   else if (request.token > engine.appliedZxid)
     yield* valueOf((done) => calls.waitForZxid(request.token, request.path, auth, done, details));
   const prefix = childOf(request.path, keys.prefix);

@@ -1,5 +1,6 @@
 import { grove } from '../src/generated/grove';
 import * as wire from './index';
+import * as codecs from './testing/codecs';
 import { ByteReader } from './encoding/byte-reader';
 import { readStat } from './client/stat';
 import type { Operation, OperationType, UnaryKind } from './index';
@@ -477,33 +478,33 @@ describe('log payloads', () => {
     const secretHash = new Uint8Array(32).fill(5);
     const identities = ['ip:127.0.0.1', 'x509:CN=a'];
     const opening = { timeoutMs: 4000, secretHash, identities };
-    expect(plain(wire.decodeSessionOpened(reencode(log.SessionOpened, wire.encodeSessionOpened(opening))))).toEqual(plain(opening));
+    expect(plain(codecs.decodeSessionOpened(reencode(log.SessionOpened, wire.encodeSessionOpened(opening))))).toEqual(plain(opening));
     const attaching = { sessionId: 2 ** 50, secretHash, identities };
-    expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(attaching))))).toEqual(
+    expect(plain(codecs.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(attaching))))).toEqual(
       plain(attaching),
     );
     for (const superuser of ['digest:root:hash', '']) {
       const withSuperuser = { ...attaching, superuser };
-      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(
+      expect(plain(codecs.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(
         plain(withSuperuser),
       );
     }
     const authenticated = wire.encodeSessionAuthenticated({ identities });
-    expect(wire.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });
+    expect(codecs.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });
     const znodes = [
       { path: '/a', czxid: 1, mzxid: 2 ** 50 },
       { path: '/b/c', czxid: 3, mzxid: 3 },
     ];
-    expect(wire.decodeZnodesReaped(reencode(log.ZnodesReaped, wire.encodeZnodesReaped(znodes)))).toEqual(znodes);
+    expect(codecs.decodeZnodesReaped(reencode(log.ZnodesReaped, wire.encodeZnodesReaped(znodes)))).toEqual(znodes);
     const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    expect(wire.decodeSessionsExpired(reencode(log.SessionsExpired, expired))).toEqual({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    const raised = wire.encodeFeatureLevelRaised({ level: 2 });
-    expect(wire.decodeFeatureLevelRaised(reencode(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
+    expect(codecs.decodeSessionsExpired(reencode(log.SessionsExpired, expired))).toEqual({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
+    const raised = codecs.encodeFeatureLevelRaised({ level: 2 });
+    expect(codecs.decodeFeatureLevelRaised(reencode(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
   });
 
   test('a truncated payload decodes to null', () => {
     const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    for (let length = 1; length < expired.length; length++) expect(wire.decodeSessionsExpired(expired.subarray(0, length))).toBeNull();
+    for (let length = 1; length < expired.length; length++) expect(codecs.decodeSessionsExpired(expired.subarray(0, length))).toBeNull();
   });
 });
 
@@ -584,8 +585,8 @@ describe('messages that use the generated code', () => {
       maxPendingBytes: 2 ** 41,
       maxAclBytesAsked: 19,
     };
-    expect(plain(wire.decodeOpenSessionResponse(wire.encodeOpenSessionResponse(grant)))).toEqual(plain(grant));
-    expect(wire.decodeOpenSessionRequest(wire.encodeOpenSessionRequest({ timeoutMs: 3 }))).toMatchObject({ timeoutMs: 3 });
+    expect(plain(codecs.decodeOpenSessionResponse(wire.encodeOpenSessionResponse(grant)))).toEqual(plain(grant));
+    expect(wire.decodeOpenSessionRequest(codecs.encodeOpenSessionRequest({ timeoutMs: 3 }))).toMatchObject({ timeoutMs: 3 });
     expect(plain(wire.decodeKeepAliveRequest(wire.encodeKeepAliveRequest(credentials)))).toEqual(plain(credentials));
     expect(wire.decodeKeepAliveResponse(wire.encodeKeepAliveResponse({ confirmedMsAgo: 1, timeoutMs: 2, zxid: 3 }))).toEqual({
       confirmedMsAgo: 1,

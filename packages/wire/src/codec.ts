@@ -40,20 +40,12 @@ export interface SessionGrant {
   readonly zxid: number;
 }
 
-export function encodeOpenSessionRequest(request: { readonly timeoutMs: number }): Uint8Array {
-  return messageCodec.encode('OpenSessionRequest', request);
-}
-
 export function decodeOpenSessionRequest(bytes: Uint8Array): Messages['OpenSessionRequest'] | null {
   return messageCodec.decode('OpenSessionRequest', bytes);
 }
 
 export function encodeOpenSessionResponse(response: SessionGrant): Uint8Array {
   return messageCodec.encode('OpenSessionResponse', response);
-}
-
-export function decodeOpenSessionResponse(bytes: Uint8Array): SessionGrant | null {
-  return messageCodec.decode('OpenSessionResponse', bytes);
 }
 
 export interface SessionCredentials {

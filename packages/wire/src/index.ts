@@ -26,10 +26,8 @@ export type { DigestSamples } from './peer/digest-samples';
 export type { PeerProgress } from './peer/peer-progress';
 export { EntryGroupBuilder, EntryKind, firstOperationOf, withOriginEpoch, readGroupHeader } from './peer/log-entry';
 export type { EntryFields, EntryView, GroupHeader, Origin } from './peer/log-entry';
-export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';
-export { encodeFeatureLevelRaised, encodeSessionAttached, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
-export { decodeSessionAuthenticated, decodeZnodesReaped, encodeSessionAuthenticated, encodeZnodesReaped } from './peer/log-payload';
-export { decodeSilentSessions, encodeSilentSessions } from './peer/log-payload';
+export { encodeSessionAttached, encodeSessionAuthenticated, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
+export { decodeSilentSessions, encodeSilentSessions, encodeZnodesReaped } from './peer/log-payload';
 export type {
   FeatureLevelRaised,
   ReapedZnode,

@@ -1,6 +1,5 @@
 import {
   EntryKind,
-  encodeFeatureLevelRaised,
   encodeOperation,
   encodeSessionAttached,
   encodeSessionAuthenticated,
@@ -13,6 +12,7 @@ import {
   type Operation,
   type RestoreFields,
 } from '@grove/wire';
+import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
 import { Feature, type Tree } from '@grove/tree';
 import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';

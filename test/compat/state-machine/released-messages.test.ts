@@ -1,7 +1,8 @@
 import * as tree from '@grove/tree';
 import { decodeAnswer } from '@grove/tree/dist/testing/tree-driver';
 import * as wire from '@grove/wire';
-import { EntryKind, POLICY_ACL, POLICY_PATH, encodeFeatureLevelRaised, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
+import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
+import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
 import { ReleasedFile, releasedProgram } from '../release';
 import { appendTo, encodeBlock, encodeWithNoData, type LoggedEntry } from './entry-bytes';
 

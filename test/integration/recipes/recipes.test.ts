@@ -4,7 +4,8 @@ import { ErrorCode, GroveError } from '@grove/client';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
 import { seededRandom, testSeed } from '@grove/test-kit';
-import { decodeHoldResponse, encodeHoldRequest, type HoldKind, type HoldRequest, type HoldResponse } from '@grove/wire';
+import { type HoldKind, type HoldRequest, type HoldResponse } from '@grove/wire';
+import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
 import { until } from '../../cluster/until';
 
 /** All tests share one replica and use separate paths. */

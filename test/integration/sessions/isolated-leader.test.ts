@@ -3,7 +3,7 @@ import { connect } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
 import { unaryCall } from '../../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
-import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
+import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';

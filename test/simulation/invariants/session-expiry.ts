@@ -1,4 +1,5 @@
-import { EntryKind, decodeSessionOpened, decodeSessionsExpired, visitBlockBody } from '@grove/wire';
+import { EntryKind, visitBlockBody } from '@grove/wire';
+import { decodeSessionOpened, decodeSessionsExpired } from '@grove/wire/dist/testing/codecs';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 

@@ -3,17 +3,9 @@ import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
 import { ReferenceTree, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
-import { BlockBodyReader, decodeOperation, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from '@grove/wire';
-import {
-  decodeZnodesReaped,
-  EntryKind,
-  type ChangeCause,
-  type ChangeType,
-  type EntryView,
-  type HistoryPoint,
-  type Origin,
-  type Stat,
-} from '@grove/wire';
+import { BlockBodyReader, decodeOperation } from '@grove/wire';
+import { EntryKind, type ChangeCause, type ChangeType, type EntryView, type HistoryPoint, type Origin, type Stat } from '@grove/wire';
+import { decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired, decodeZnodesReaped } from '@grove/wire/dist/testing/codecs';
 
 const CONFIG = '/zookeeper/config';
 

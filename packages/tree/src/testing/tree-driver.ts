@@ -1,7 +1,6 @@
 import {
   ByteReader,
   decodeResult,
-  encodeFeatureLevelRaised,
   encodeOperation,
   encodeSessionAttached,
   encodeSessionAuthenticated,
@@ -11,6 +10,7 @@ import {
   EntryKind,
   operationTypeOf,
 } from '@grove/wire';
+import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
 import type { Operation, OperationResult } from '@grove/wire';
 import { SnapshotLoader } from '../snapshot-loader';
 import { Tree } from '../tree';

@@ -3,7 +3,6 @@ import { ByteWriter } from '../encoding/byte-writer';
 import type { Messages } from '../generated/messages';
 import type { Credential } from './acl';
 import { messageCodec } from './message-codec';
-import type { CallOptions } from './call-options';
 import { encodeOperation, type MultiPart } from './operation';
 import { OperationField } from './operation-table';
 import { answerToUnaryResponse, failingPart, pathOfPart } from './unary';
@@ -83,15 +82,6 @@ export interface HoldersList {
   readonly zxid: number;
 }
 
-const NO_OPTIONS: CallOptions = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-
-export function encodeHoldRequest(request: HoldRequest): Uint8Array {
-  const kind = request.kind === null ? 0 : HoldKindNumber[request.kind];
-  const { credentials, session, zxidBeforeFirstAttempt = 0 } = request;
-  const call = { ...NO_OPTIONS, ...session, credentials, zxidBeforeFirstAttempt };
-  return messageCodec.encode('HoldRequest', { ...request, kind, call });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeHoldRequest(bytes: Uint8Array): HoldRequest | null {
   const message = messageCodec.decode('HoldRequest', bytes);
@@ -111,20 +101,6 @@ export function encodeHoldResponse(response: HoldResponse): Uint8Array {
   return messageCodec.encode('HoldResponse', response);
 }
 
-/** Returns null if the input is malformed or the state is unknown. */
-export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
-  const message = messageCodec.decode('HoldResponse', bytes);
-  if (message === null) return null;
-  const { state, token, validMs, ahead, holder, reason, znode, sessionId, zxid, nextCallMs } = message;
-  if (state === 'queued') return { state, token, ahead, holder, znode, sessionId, zxid };
-  return state === 'held' ? { state, token, validMs, znode, sessionId, zxid, nextCallMs } : { state, reason };
-}
-
-export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8Array {
-  const { credentials, minZxid } = request;
-  return messageCodec.encode('FollowHoldersRequest', { ...request, call: { ...NO_OPTIONS, credentials, minZxid } });
-}
-
 /** Returns null if the input is malformed. */
 export function decodeFollowHoldersRequest(bytes: Uint8Array): FollowHoldersRequest | null {
   const message = messageCodec.decode('FollowHoldersRequest', bytes);
@@ -135,11 +111,6 @@ export function decodeFollowHoldersRequest(bytes: Uint8Array): FollowHoldersRequ
 
 export function encodeHoldersList(list: HoldersList): Uint8Array {
   return messageCodec.encode('FollowHoldersResponse', list);
-}
-
-/** Returns null if the input is malformed. */
-export function decodeHoldersList(bytes: Uint8Array): HoldersList | null {
-  return messageCodec.decode('FollowHoldersResponse', bytes);
 }
 
 /** The unary methods of queues and barriers, whose messages are used as they are generated. */

@@ -17,10 +17,6 @@ export function encodeSessionOpened(payload: SessionOpened): Uint8Array {
   return messageCodec.encode('peer.SessionOpened', payload);
 }
 
-export function decodeSessionOpened(buffer: Uint8Array, start?: number, end?: number): Required<SessionOpened> | null {
-  return messageCodec.decode('peer.SessionOpened', buffer, start, end);
-}
-
 export interface SessionAttached {
   readonly sessionId: number;
   readonly secretHash: Uint8Array;
@@ -42,18 +38,10 @@ export function encodeSessionAttached(payload: SessionAttached): Uint8Array {
   return messageCodec.encode('peer.SessionAttached', payload);
 }
 
-export function decodeSessionAttached(buffer: Uint8Array, start?: number, end?: number): SessionAttached | null {
-  return messageCodec.decode('peer.SessionAttached', buffer, start, end);
-}
-
 export type SessionAuthenticated = Messages['peer.SessionAuthenticated'];
 
 export function encodeSessionAuthenticated(payload: SessionAuthenticated): Uint8Array {
   return messageCodec.encode('peer.SessionAuthenticated', payload);
-}
-
-export function decodeSessionAuthenticated(buffer: Uint8Array, start?: number, end?: number): SessionAuthenticated | null {
-  return messageCodec.decode('peer.SessionAuthenticated', buffer, start, end);
 }
 
 /** Identifies an expired container or TTL znode. The zxids record the state that the znode had when the leader found it to be expired. */
@@ -63,19 +51,10 @@ export function encodeZnodesReaped(znodes: readonly ReapedZnode[]): Uint8Array {
   return messageCodec.encode('peer.ZnodesReaped', { znodes });
 }
 
-export function decodeZnodesReaped(buffer: Uint8Array, start?: number, end?: number): readonly ReapedZnode[] | null {
-  return messageCodec.decode('peer.ZnodesReaped', buffer, start, end)?.znodes ?? null;
-}
-
 export type SessionsExpired = Messages['peer.SessionsExpired'];
 
 export function encodeSessionsExpired(payload: SessionsExpired): Uint8Array {
   return messageCodec.encode('peer.SessionsExpired', payload);
-}
-
-export function decodeSessionsExpired(buffer: Uint8Array, start?: number, end?: number): SessionsExpired | null {
-  const payload = messageCodec.decode('peer.SessionsExpired', buffer, start, end);
-  return payload?.generations.length === payload?.sessionIds.length ? payload : null;
 }
 
 export type SilentSessions = Messages['peer.SilentSessions'];
@@ -91,11 +70,3 @@ export function decodeSilentSessions(buffer: Uint8Array, start?: number, end?: n
 }
 
 export type FeatureLevelRaised = Messages['peer.FeatureLevelRaised'];
-
-export function encodeFeatureLevelRaised(payload: FeatureLevelRaised): Uint8Array {
-  return messageCodec.encode('peer.FeatureLevelRaised', payload);
-}
-
-export function decodeFeatureLevelRaised(buffer: Uint8Array, start?: number, end?: number): FeatureLevelRaised | null {
-  return messageCodec.decode('peer.FeatureLevelRaised', buffer, start, end);
-}

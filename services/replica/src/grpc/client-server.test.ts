@@ -1,14 +1,12 @@
 import { Client, credentials, Metadata, type ClientDuplexStream, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import {
   decodeKeepAliveResponse,
-  decodeOpenSessionResponse,
   decodeServerInfo,
   decodeStatusDetails,
   decodeStatusResponse,
   decodeUnaryResponse,
   encodeAnswer,
   encodeKeepAliveRequest,
-  encodeOpenSessionRequest,
   encodeUnaryRequest,
   encodeWatchRequest,
   ErrorCode,
@@ -18,6 +16,7 @@ import {
   rpcNameOf,
   unaryKinds,
 } from '@grove/wire';
+import { decodeOpenSessionResponse, encodeOpenSessionRequest } from '@grove/wire/dist/testing/codecs';
 import { fixedLimits } from '@grove/engine';
 import { createMetrics, type Metrics } from '@grove/telemetry';
 import { connect as connectHttp2, constants } from 'node:http2';
