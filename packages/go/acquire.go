@@ -11,7 +11,8 @@ import (
 	"grovekeeper.example/grove/internal/session"
 )
 
-// nearbyNodes is the number of lock nodes that a waiter reads first, starting with its own.
+// nearbyNodes is the number of lock nodes that a waiter reads first, starting with its own. A semaphore reads two more per
+// further permit.
 const nearbyNodes = 8
 
 // waiter is one attempt to acquire a lock, with one lock node in one session.
@@ -21,6 +22,10 @@ type waiter struct {
 	recovery *recovery
 	// busyAt is when MaxWait ends, or zero.
 	busyAt time.Time
+	// options are those of the lock.
+	options *options
+	// isPartial is true if the last position was decided without reading all earlier nodes.
+	isPartial bool
 	// nearby is the page of children that was read together with the create, until it is used.
 	nearby *pb.GetChildrenResponse
 }
@@ -50,14 +55,14 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 		creating := &options{parents: o.isKazoo, isBackground: losses > 0 || r.isEstablished, needsLeader: true, isRecipe: true}
 		var first *Pending[*pb.GetChildrenResponse]
 		name := protectedName(lockrules.Tag(o.kindOfLock(), o.permits, o.isKazoo))
-		node, err := c.createChild(ctx, path, name, o.holderData, creating, func() { first = c.startNearby(ctx, path, nil, creating) })
+		node, err := c.createChild(ctx, path, name, o.holderData, creating, func() { first = c.startListing(ctx, listing(path, nil, o), creating) })
 		if err != nil {
 			if err := r.outlast(ctx, err); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		w := &waiter{ownedNode: node, lockPath: path, recovery: r, busyAt: busyAt}
+		w := &waiter{ownedNode: node, lockPath: path, recovery: r, busyAt: busyAt, options: o}
 		w.nearby, _ = first.Wait()
 		l, err := w.await(ctx, parent)
 		if l != nil {
@@ -78,10 +83,24 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 	}
 }
 
-// startNearby reads the newest children, from a page token if there is one.
-func (c *Client) startNearby(ctx context.Context, path string, token []byte, o *options) *Pending[*pb.GetChildrenResponse] {
-	request := &pb.GetChildrenRequest{Path: path, PageSize: nearbyNodes, PageToken: token}
-	return start(ctx, c.blocking(), operation{path: path, request: request, options: o, allowsMissing: true}, (*pb.Answer).GetGetChildren)
+// listing returns the request for the newest children, from a page token if there is one.
+func listing(path string, token []byte, o *options) *pb.GetChildrenRequest {
+	request := &pb.GetChildrenRequest{Path: path, PageSize: nearbyNodes + 2*min(max(o.permits-1, 0), math.MaxInt16), PageToken: token}
+	if o.lockKind == lockrules.Read {
+		// A reader never waits for other readers, so the server can omit them.
+		request.SkipTag = lockrules.Tag(lockrules.Read, 0, o.isKazoo)
+	}
+	return request
+}
+
+func (c *Client) startListing(ctx context.Context, request *pb.GetChildrenRequest, o *options) *Pending[*pb.GetChildrenResponse] {
+	op := operation{path: request.Path, request: request, options: o, allowsMissing: true}
+	return start(ctx, c.blocking(), op, (*pb.Answer).GetGetChildren)
+}
+
+// earlier returns the request for the waiter's own node and its predecessors.
+func (w *waiter) earlier() *pb.GetChildrenRequest {
+	return listing(w.lockPath, childrenUpTo(w.stat.Czxid), w.options)
 }
 
 // childrenUpTo returns a page token that skips the children created after a zxid. Every released replica accepts it.
@@ -112,7 +131,7 @@ func (w *waiter) await(ctx, parent context.Context) (*Lock, error) {
 			err = newError(ErrLockBusy, w.lockPath, "")
 		default:
 			w.recovery.isEstablished = true
-			err = w.awaitTurn(ctx, position.Blocker)
+			err = w.awaitTurn(ctx, position)
 		}
 		if err != nil {
 			return nil, err
@@ -128,24 +147,32 @@ func (w *waiter) position(ctx context.Context) (*lockrules.Position, []string, e
 	w.nearby = nil
 	for isOwnPage := false; ; isOwnPage = true {
 		if p, ok := lockrules.PositionOf(page.GetChildren(), w.name()); ok && (p.Ahead > 0 || len(page.NextPageToken) == 0) {
+			w.isPartial = len(page.NextPageToken) > 0
 			return &p, page.Children, nil
 		}
 		if isOwnPage {
 			return w.positionAmongAll(ctx)
 		}
 		var err error
-		if page, err = w.client.startNearby(ctx, w.lockPath, childrenUpTo(w.stat.Czxid), recipeOptions).waitRetrying(); err != nil {
+		if page, err = w.client.startListing(ctx, w.earlier(), recipeOptions).waitRetrying(); err != nil {
 			return nil, nil, err
 		}
 	}
 }
 
 func (w *waiter) positionAmongAll(ctx context.Context) (*lockrules.Position, []string, error) {
-	children, err := w.client.Children(ctx, w.lockPath, inRecipe)
+	var children []string
+	for page, err := range w.client.childPages(ctx, w.earlier(), recipeOptions) {
+		if err != nil {
+			return nil, nil, ignoring(err, ErrNoNode)
+		}
+		children = append(children, page.Children...)
+	}
+	w.isPartial = false
 	if p, ok := lockrules.PositionOf(children, w.name()); ok {
 		return &p, children, nil
 	}
-	return nil, nil, ignoring(err, ErrNoNode)
+	return nil, nil, nil
 }
 
 // foreignSemaphoreRefusal considers only ephemeral znodes, because an application's own znodes can be named like permits.
@@ -184,16 +211,20 @@ func (w *waiter) ephemeralChildren(ctx context.Context, path string) (names []st
 }
 
 // awaitTurn waits until the position may have changed, the session has ended, or MaxWait has passed.
-func (w *waiter) awaitTurn(ctx context.Context, blocker string) (err error) {
+func (w *waiter) awaitTurn(ctx context.Context, position *lockrules.Position) (err error) {
 	waiting, cancel := bind(ctx, w.ctx)
 	defer cancel()
 	if !w.busyAt.IsZero() {
 		waiting, cancel = context.WithDeadline(waiting, w.busyAt)
 		defer cancel()
 	}
-	if blocker == "" {
+	blockers := position.Rivals
+	if position.Blocker != "" {
+		blockers = []string{position.Blocker}
+	}
+	if position.Blocker == "" && !w.isPartial {
 		err = w.awaitPermit(waiting)
-	} else if err = w.client.recipes.awaitDeletion(waiting, childPrefix(w.lockPath)+blocker); codeOf(err) == ErrNoAuth {
+	} else if err = w.awaitAnyDeletion(waiting, blockers); codeOf(err) == ErrNoAuth {
 		// The deletion of an unreadable lock node has no event.
 		sleep(waiting, recoveryInterval)
 		return nil
@@ -204,7 +235,17 @@ func (w *waiter) awaitTurn(ctx context.Context, blocker string) (err error) {
 	return err
 }
 
-// awaitPermit counts the deletions of earlier nodes, so that the queue is read again only once a permit can be free.
+// awaitAnyDeletion returns once one of the named lock nodes is gone. The end of ctx ends the waits for the others.
+func (w *waiter) awaitAnyDeletion(ctx context.Context, names []string) error {
+	results := make(chan error, len(names))
+	for _, name := range names {
+		go func() { results <- w.client.recipes.awaitDeletion(ctx, childPrefix(w.lockPath)+name) }()
+	}
+	return <-results
+}
+
+// awaitPermit is for a waiter near the head of the queue. It counts the deletions of earlier nodes with one watch, so that
+// the queue is read again only once a permit can be free.
 func (w *waiter) awaitPermit(ctx context.Context) error {
 	own, _ := lockrules.Parse(w.name())
 	deleted, needed := 0, math.MaxInt

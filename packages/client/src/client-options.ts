@@ -128,6 +128,11 @@ export interface ChildrenOptions extends ReadOptions {
   readonly withData?: boolean;
   /** Include each child's Stat. The Stat is null if the caller lacks READ permission on the child. Default: false. */
   readonly withStat?: boolean;
+  /**
+   * A hint to omit the sequential children whose name has this text just before the sequence number, except the first child of a page.
+   * @internal
+   */
+  readonly skipTag?: string;
 }
 
 /** Options for {@link GroveClient.getSubtree} and {@link GroveClient.getSubtreePages}. */
@@ -138,6 +143,8 @@ export interface SubtreeOptions extends FreshnessOptions {
   readonly maxDepth?: number;
   /** Include each znode's data. Default: true. */
   readonly withData?: boolean;
+  /** Return only ephemeral znodes in `nodes`. Default: false. */
+  readonly ephemeralOnly?: boolean;
 }
 
 /** Options for {@link GroveClient.update}. */

@@ -89,6 +89,7 @@ export const updateTypes: TypesOf<UpdateOptions> = { acl, parents: flag, signal 
 export const putTypes: TypesOf<ClientPutOptions> = { ...updateTypes, expectedMzxid: mzxid };
 export const subtreeTypes: TypesOf<SubtreeOptions> = {
   pageSize: count,
+  ephemeralOnly: flag,
   maxDepth: count,
   withData: flag,
   consistency,
@@ -157,6 +158,7 @@ export const childrenTypes: TypesOf<ChildrenOptions> = {
   pageSize: number,
   withData: flag,
   withStat: flag,
+  skipTag: text,
 };
 const typesOfRead: Partial<Record<OperationType, OptionTypes>> = {
   exists: readTypes,

@@ -31,7 +31,7 @@ export async function* childrenPages(
   options: ChildrenOptions,
 ): AsyncGenerator<ChildrenPage, void, undefined> {
   checkOptions(options, childrenTypes);
-  const { watch, withData = false, withStat, pageSize, createdUpTo, ...otherOptions } = options;
+  const { watch, withData = false, withStat, pageSize, createdUpTo, skipTag, ...otherOptions } = options;
   let pageToken = typeof createdUpTo === 'number' ? childrenTokenUpTo(createdUpTo) : undefined;
   if (pageToken !== undefined && typeof watch === 'function') throw new TypeError('createdUpTo cannot be combined with watch');
   let isFirst = true;
@@ -42,6 +42,7 @@ export async function* childrenPages(
       watch: isFirst && typeof watch === 'function',
       pageSize: pageSize ?? CHILDREN_PER_PAGE,
       ...(pageToken !== undefined && { pageToken }),
+      ...(typeof skipTag === 'string' && { skipTag }),
       // When data is requested, also request the Stat. A null Stat is the only way to distinguish an unreadable child from a child with
       // empty data.
       ...(withData && { withData }),
@@ -63,6 +64,7 @@ export async function* subtreePages(
   firstSender = sender,
 ): AsyncGenerator<Subtree, void, undefined> {
   checkOptions(options, subtreeTypes);
+  const ephemeralOnly = options.ephemeralOnly === true;
   const withoutData = !(options.withData ?? true);
   let pageToken: Uint8Array | undefined;
   do {
@@ -72,6 +74,7 @@ export async function* subtreePages(
       pageSize: numberOf(options.pageSize ?? 0),
       maxDepth: numberOf(options.maxDepth ?? 0),
       withoutData,
+      ...(ephemeralOnly && { ephemeralOnly }),
       ...(pageToken !== undefined && { pageToken }),
     };
     const { result, zxid } = await (pageToken === undefined ? firstSender : sender).call<'getSubtree', Page<'getSubtree'>>(
@@ -86,7 +89,9 @@ export async function* subtreePages(
     const unreadable: string[] = [];
     for (const { path: each, data, stat, noData } of result.nodes) {
       if (stat === null) unreadable.push(each);
-      else nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, !withoutData));
+      // A 0.5.0 replica does not filter.
+      else if (!ephemeralOnly || stat.kind === 'ephemeral')
+        nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, !withoutData));
     }
     yield { nodes, unreadable, cursor: new Uint8Array(result.cursor), zxid };
   } while (pageToken !== undefined);

@@ -1953,6 +1953,8 @@ type GetSubtreeRequest struct {
 	WithoutData bool `protobuf:"varint,4,opt,name=without_data,json=withoutData,proto3" json:"without_data,omitempty"`
 	// The number of levels to return below the root; 0 for all.
 	MaxDepth int32 `protobuf:"varint,5,opt,name=max_depth,json=maxDepth,proto3" json:"max_depth,omitempty"`
+	// If true, only ephemeral and unreadable znodes are returned. Replicas before version 0.6.0 ignore this field.
+	EphemeralOnly bool `protobuf:"varint,6,opt,name=ephemeral_only,json=ephemeralOnly,proto3" json:"ephemeral_only,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2022,6 +2024,13 @@ func (x *GetSubtreeRequest) GetMaxDepth() int32 {
 		return x.MaxDepth
 	}
 	return 0
+}
+
+func (x *GetSubtreeRequest) GetEphemeralOnly() bool {
+	if x != nil {
+		return x.EphemeralOnly
+	}
+	return false
 }
 
 func (x *GetSubtreeRequest) GetCall() *CallOptions {
@@ -2211,6 +2220,10 @@ type GetChildrenRequest struct {
 	WithData bool `protobuf:"varint,5,opt,name=with_data,json=withData,proto3" json:"with_data,omitempty"`
 	// Also return each child's Stat.
 	WithStat bool `protobuf:"varint,6,opt,name=with_stat,json=withStat,proto3" json:"with_stat,omitempty"`
+	// Lets a page omit the children whose name has this text just before a ten-digit sequence number, such as `__READ__`
+	// for the readers of a lock. The first child of a page is never omitted. This is a hint: the caller must accept such
+	// children too.
+	SkipTag string `protobuf:"bytes,7,opt,name=skip_tag,json=skipTag,proto3" json:"skip_tag,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2287,6 +2300,13 @@ func (x *GetChildrenRequest) GetWithStat() bool {
 		return x.WithStat
 	}
 	return false
+}
+
+func (x *GetChildrenRequest) GetSkipTag() string {
+	if x != nil {
+		return x.SkipTag
+	}
+	return ""
 }
 
 func (x *GetChildrenRequest) GetCall() *CallOptions {
@@ -8401,14 +8421,15 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\vPutResponse\x12\"\n" +
 	"\x04stat\x18\x01 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x18\n" +
 	"\acreated\x18\x02 \x01(\bR\acreated\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xce\x01\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xf5\x01\n" +
 	"\x11GetSubtreeRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\x03 \x01(\fR\tpageToken\x12!\n" +
 	"\fwithout_data\x18\x04 \x01(\bR\vwithoutData\x12\x1b\n" +
-	"\tmax_depth\x18\x05 \x01(\x05R\bmaxDepth\x12)\n" +
+	"\tmax_depth\x18\x05 \x01(\x05R\bmaxDepth\x12%\n" +
+	"\x0eephemeral_only\x18\x06 \x01(\bR\rephemeralOnly\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x92\x01\n" +
 	"\vSubtreeNode\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
@@ -8422,7 +8443,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x05nodes\x18\x01 \x03(\v2\x15.grove.v1.SubtreeNodeR\x05nodes\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\fR\rnextPageToken\x12\x16\n" +
 	"\x06cursor\x18\x03 \x01(\fR\x06cursor\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xdf\x01\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xfa\x01\n" +
 	"\x12GetChildrenRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
 	"\x05watch\x18\x02 \x01(\bR\x05watch\x12\x1b\n" +
@@ -8430,7 +8451,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"page_token\x18\x04 \x01(\fR\tpageToken\x12\x1b\n" +
 	"\twith_data\x18\x05 \x01(\bR\bwithData\x12\x1b\n" +
-	"\twith_stat\x18\x06 \x01(\bR\bwithStat\x12)\n" +
+	"\twith_stat\x18\x06 \x01(\bR\bwithStat\x12\x19\n" +
+	"\bskip_tag\x18\a \x01(\tR\askipTag\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"l\n" +
 	"\x05Child\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
-import type { DataInput, GroveClient } from '@grove/client';
+import type { ChildrenOptions, DataInput, GroveClient } from '@grove/client';
 import {
   CURATOR_LEASES,
   KAZOO_MUTEX_SUFFIX,
@@ -8,6 +8,7 @@ import {
   ephemeralNames,
   foreignSemaphoreClues,
   foreignSemaphoreRefusal,
+  parseLockNode,
 } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
 import type { LockType } from './lock-types';
@@ -60,14 +61,17 @@ export async function acquire(
   }
 }
 
-/** The number of lock nodes that a waiter reads first, starting with its own. */
+/** The number of lock nodes that a waiter reads first, starting with its own. A semaphore reads two more per further permit. */
 const NEARBY_NODES = 8;
+const PAGE_SIZE_MAX = 10_000;
 
 interface QueuePosition {
   /** The children that were read, including those that are not lock nodes. */
   readonly names: readonly string[];
   readonly queue: LockQueue;
   readonly index: number;
+  /** True if the page was full, so the node is far from the head of the queue. */
+  readonly isFar: boolean;
 }
 
 /** One attempt to acquire the lock, with one lock node in one session. */
@@ -96,7 +100,7 @@ class AcquireAttempt {
       const { path: znode, stat } = await this.guarded(created);
       for (;;) {
         try {
-          return await this.waitForTurn(znode, stat.czxid);
+          return await this.waitForTurn(znode, stat.czxid, tag);
         } catch (error) {
           // A burst of waiters can exceed the session's read limits. A throttled waiter keeps its place, and reads again.
           await this.guarded(afterThrottling(sessions, error));
@@ -109,16 +113,27 @@ class AcquireAttempt {
     }
   }
 
-  private async waitForTurn(znode: string, czxid: number): Promise<Hold | null> {
+  private async waitForTurn(znode: string, czxid: number, tag: string): Promise<Hold | null> {
     const { sessions, client, path } = this;
+    const { kind, permits = 1 } = parseLockNode(znode) ?? {};
+    // A reader never waits for other readers, so the server can omit them.
+    const earlier = { createdUpTo: czxid, ...(kind === 'read' && { skipTag: tag }) };
+    const nearby = { ...earlier, pageSize: Math.min(NEARBY_NODES + 2 * (permits - 1), PAGE_SIZE_MAX) };
     for (;;) {
-      const position = (await this.guarded(this.nearbyPosition(znode, czxid))) ?? (await this.positionOf(znode));
+      const position = (await this.guarded(this.nearbyPosition(znode, nearby))) ?? (await this.positionOf(znode, earlier));
       if (position === null) return null;
       const refusal = position.queue.refusalAt(position.index) ?? (await this.guarded(this.foreignSemaphoreRefusal(position.names)));
       if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
       if (position.queue.ahead(position.index) > 0) {
         this.deadline.beginWaiting();
-        await this.waitFor(position, znode);
+        const { queue, index, isFar } = position;
+        const blocker = queue.blocker(index);
+        if (blocker === null && !isFar) await this.waitForPermit(znode, earlier);
+        else {
+          // No permit is free for this waiter while its nearest predecessors, one per permit, all exist.
+          const nearest = blocker === null ? queue.nodes.filter((node, at) => at < index && node.kind === kind).slice(-permits) : [blocker];
+          await this.guarded(Promise.race(nearest.map(({ name }) => nextChange(client, `${path}/${name}`, this.deadline.signal))));
+        }
       } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
         return new Hold(sessions, client, path, znode, czxid);
       } else {
@@ -133,26 +148,21 @@ class AcquireAttempt {
    * Returns the position of `znode` among its nearest predecessors, or null if they do not decide whether it has the lock. They decide if
    * one of them blocks it or if there are no others, so a waiter in a long queue does not read the whole queue.
    */
-  private async nearbyPosition(znode: string, czxid: number): Promise<QueuePosition | null> {
-    const pages = this.client.getChildrenPages(this.path, { createdUpTo: czxid, pageSize: NEARBY_NODES });
+  private async nearbyPosition(znode: string, options: ChildrenOptions & { readonly pageSize: number }): Promise<QueuePosition | null> {
+    const pages = this.client.getChildrenPages(this.path, options);
     try {
-      const { value: page } = await pages.next();
-      const names = page?.children.map(({ name }) => name) ?? [];
-      const queue = new LockQueue(names);
-      const index = queue.indexOf(nameOf(znode));
-      return index >= 0 && (queue.ahead(index) > 0 || (await pages.next()).done === true) ? { names, queue, index } : null;
+      const names = (await pages.next()).value?.children.map(({ name }) => name) ?? [];
+      const position = positionAmong(names, znode, names.length === options.pageSize);
+      return position !== null && (position.queue.ahead(position.index) > 0 || (await pages.next()).done === true) ? position : null;
     } catch (error) {
       if (hasCode(error, ErrorCode.NONODE)) return null;
       throw error;
     }
   }
 
-  /** Returns the position of `znode` in the lock queue, or null if the znode was deleted. */
-  private async positionOf(znode: string): Promise<QueuePosition | null> {
-    const names = await this.guarded(listChildNames(this.client, this.path));
-    const queue = new LockQueue(names);
-    const index = queue.indexOf(nameOf(znode));
-    return index < 0 ? null : { names, queue, index };
+  /** Returns the position of `znode` among all its predecessors, or null if the znode was deleted. */
+  private async positionOf(znode: string, options: ChildrenOptions): Promise<QueuePosition | null> {
+    return positionAmong(await this.guarded(listChildNames(this.client, this.path, options)), znode, false);
   }
 
   private async foreignSemaphoreRefusal(names: readonly string[]): Promise<string | null> {
@@ -170,35 +180,28 @@ class AcquireAttempt {
     }
   }
 
-  private async waitFor({ queue, index }: QueuePosition, znode: string): Promise<void> {
-    const nearest = queue.blocker(index);
-    if (nearest !== null) {
-      await this.guarded(nextChange(this.client, `${this.path}/${nearest.name}`, this.deadline.signal));
-      return;
-    }
-    // For a semaphore, the deletion of any earlier node can free a permit. Count the deletions of earlier nodes, and list the children
-    // again only once a permit is free.
-    const counted = new Set<string>();
-    let ahead = Infinity;
+  /** Near the head of the queue, one watch counts the deletions of earlier nodes, so the children are read again only once a permit is free. */
+  private async waitForPermit(znode: string, earlier: ChildrenOptions): Promise<void> {
+    const sequenceOf = (path: string): number => parseLockNode(path)?.sequence ?? NaN;
+    let [deleted, ahead] = [0, Infinity];
     let wake = (): void => undefined;
     const change = new Promise<void>((resolve) => (wake = resolve));
     const watch = await this.guarded(
       this.client.addWatch(
         this.path,
         ({ path }) => {
-          if (counted.delete(path)) ahead -= 1;
-          if (ahead <= 0 || path === znode) wake();
+          if (((sequenceOf(path) - sequenceOf(znode)) | 0) < 0) deleted += 1;
+          if (deleted >= ahead || path === znode) wake();
         },
         { recursive: true, types: ['deleted'], onLost: () => wake() },
       ),
     );
     const stop = afterAccessChange(this.client, this.path, wake);
     try {
-      const now = await this.positionOf(znode);
+      const now = await this.positionOf(znode, earlier);
       if (now === null) return;
-      for (const { name } of now.queue.nodes.slice(0, now.index)) counted.add(`${this.path}/${name}`);
       ahead = now.queue.ahead(now.index);
-      if (ahead > 0) await this.guarded(change);
+      if (deleted < ahead) await this.guarded(change);
     } finally {
       stop();
       watch.remove().catch(() => undefined);
@@ -210,16 +213,20 @@ class AcquireAttempt {
   }
 }
 
-/** Returns the names of all children, paginating if they do not fit in one response. */
-export async function listChildNames(client: GroveClient, path: string): Promise<readonly string[]> {
-  try {
-    return (await client.getChildren(path)).children;
-  } catch (error) {
-    if (hasCode(error, ErrorCode.NONODE)) return [];
-    if (!hasCode(error, ErrorCode.LISTTOOLONG)) throw error;
-  }
+function positionAmong(names: readonly string[], znode: string, isFar: boolean): QueuePosition | null {
+  const queue = new LockQueue(names);
+  const index = queue.indexOf(nameOf(znode));
+  return index < 0 ? null : { names, queue, index, isFar };
+}
+
+export async function listChildNames(client: GroveClient, path: string, options: ChildrenOptions = {}): Promise<readonly string[]> {
   const names: string[] = [];
-  for await (const { name } of client.children(path)) names.push(name);
+  try {
+    for await (const { name } of client.children(path, options)) names.push(name);
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.NONODE)) throw error;
+    return [];
+  }
   return names;
 }
 

@@ -27,7 +27,7 @@ export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
 export const PAGE_BYTES_MAX = 512 * 1024;
 /** Maximum number of znodes per page, even if the request asks for more. Encoding a full page takes a few milliseconds. */
 export const PAGE_CHILDREN_MAX = 10_000;
-/** Maximum number of siblings that one page of a subtree passes over to find its position after the token's znode was deleted. */
+/** Maximum number of znodes that one page passes over: because of a filter, or to find its position after the token's znode was deleted. */
 export const PAGE_SEARCH_STEPS_MAX = 50_000;
 /** Maximum size of a list result. Leaves room for the response and frame fields within the 3 MiB limit on client messages. */
 export const LIST_BYTES_MAX = 3 * 1024 * 1024 - 1024;

@@ -8,6 +8,7 @@ import { clientNameScenarios } from './scenarios/client-names';
 import { coordinationScenarios } from './scenarios/coordination';
 import { failoverScenarios } from './scenarios/failover';
 import { interoperationScenarios } from './scenarios/interoperation';
+import { lockCostScenarios } from './scenarios/lock-cost';
 import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
@@ -30,6 +31,7 @@ const table: Scenarios = {
   ...lockScenarios,
   ...lockSessionScenarios,
   ...coordinationScenarios,
+  ...lockCostScenarios,
   ...queueCostScenarios,
   ...chrootScenarios,
   ...interoperationScenarios,

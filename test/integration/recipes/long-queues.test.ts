@@ -41,8 +41,15 @@ test('createdUpTo lists the children up to a zxid, newest first, even if the chi
   await expect(client.children('/aged', { createdUpTo: 5, watch: () => undefined }).next()).rejects.toThrow('cannot be combined');
 });
 
+test('skipTag omits only the sequential children with that tag, and never the first of a page', async () => {
+  const names = ['R-0000000001', 'xR-0000000002', 'R-lock-0000000003', 'R-000000000x', 'R-0000000005', '0000000006', 'R-0000000007'];
+  for (const name of names) await grove.client.create(`/tagged-R/${name}`, '', { parents: true });
+  const { value: page } = await grove.client.getChildrenPages('/tagged-R', { skipTag: 'R-' }).next();
+  expect(page?.children.map(({ name }) => name)).toEqual(['R-0000000007', '0000000006', 'R-000000000x', 'R-lock-0000000003']);
+});
+
 test('waiters get a lock in order without reading the whole queue, and one that leaves does not admit its successor', async () => {
-  const fullListings = jest.spyOn(grove.client.unordered, 'getChildren');
+  const fullListings = jest.spyOn(grove.client.unordered, 'children');
   const first = await grove.lock('/line');
   const leaving = new AbortController();
   const order: number[] = [];
@@ -73,4 +80,12 @@ test('a semaphore with many permits admits no more than that number', async () =
   const waiter = grove.semaphore('/permits', 30);
   await holds[0]?.release();
   expect((await waiter).isHeld).toBe(true);
+});
+
+test.each([5, 50])('each of %i concurrent additions of one client takes one log entry', async (count) => {
+  const counter = grove.counter(`/count-${count}`);
+  await counter.add(0);
+  const writes = jest.spyOn(grove.client, 'setData');
+  expect(await Promise.all(times(count, () => counter.add()))).toEqual(times(count, (n) => n + 1));
+  expect(writes).toHaveBeenCalledTimes(count);
 });

@@ -4,7 +4,7 @@ import { isReserved } from '../tree/paths';
 import { isEphemeral, type Stat } from '../tree/znode';
 import { locksAmong } from './locks-among';
 
-/** A scan of the tree stops after this many znodes or pages. */
+/** A scan of the tree stops after this many results or pages. */
 const ZNODES_MAX = 20_000;
 const PAGES_MAX = 100;
 /** Small pages keep the replica responsive while it converts them to JSON. */
@@ -42,7 +42,8 @@ async function scanEphemerals(root: string, signal: AbortSignal): Promise<FoundL
   const paths: string[] = [];
   let [pages, znodes, pageToken, hasUnreadable] = [0, 0, '', false];
   do {
-    const page = await callInOrder<SubtreePage>('GetSubtree', { path: root, pageSize: PAGE_SIZE, pageToken, withoutData: true }, signal);
+    const request = { path: root, pageSize: PAGE_SIZE, pageToken, withoutData: true, ephemeralOnly: true };
+    const page = await callInOrder<SubtreePage>('GetSubtree', request, signal);
     for (const { path, stat = {}, unreadable = false } of page.nodes ?? []) {
       if (unreadable || isEphemeral(stat)) paths.push(path);
       hasUnreadable ||= unreadable && !isReserved(path);

@@ -80,8 +80,9 @@ export function resultFrom(
     return hidesSome ? null : found({ type: read.type, paths: owned.map(({ path }) => path) });
   }
   if (read.type === 'getSubtree') {
-    if (!fitsOnePage(znodes, read.pageSize) || znodes.some(({ path }) => path.startsWith(`${QUOTA_ROOT}/`))) return null;
-    const nodes = znodes.map((each) => ({
+    const listed = znodes.filter(({ stat }) => read.ephemeralOnly !== true || stat === null || stat.kind === 'ephemeral');
+    if (!fitsOnePage(listed, read.pageSize) || znodes.some(({ path }) => path.startsWith(`${QUOTA_ROOT}/`))) return null;
+    const nodes = listed.map((each) => ({
       path: each.path,
       stat: each.stat,
       ...dataOf(each),

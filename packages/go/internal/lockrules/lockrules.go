@@ -112,6 +112,8 @@ type Position struct {
 	Ahead int
 	// Blocker is the nearest node that must be deleted. It is empty if there is none, or if any of several would do.
 	Blocker string
+	// Rivals are the nearest earlier nodes of a semaphore, one per permit. No permit is free while all of them exist.
+	Rivals []string
 	// Refusal is the reason why the node must leave the queue, or empty.
 	Refusal string
 }
@@ -123,7 +125,7 @@ func PositionOf(children []string, name string) (p Position, ok bool) {
 	if index < 0 || queue[index].Kind == Instance {
 		return p, index >= 0
 	}
-	own, permitsTaken := queue[index], int64(0)
+	own := queue[index]
 	if own.Kind == Semaphore && own.Permits == 1 {
 		own.Kind = Exclusive
 	}
@@ -134,14 +136,15 @@ func PositionOf(children []string, name string) (p Position, ok bool) {
 		if slices.Contains(conflicts[own.Kind], earlier.Kind) {
 			p.Ahead, p.Blocker = p.Ahead+1, earlier.Name
 		} else if earlier.Kind == Semaphore {
-			permitsTaken++
+			p.Rivals = append(p.Rivals, earlier.Name)
 		}
 		// The latches behind the leading one may in turn wait for this node.
 		if earlier.isLatch {
 			p.Refusal = "the path is in use by Curator's LeaderLatch; use another path, or Curator's LeaderSelector, which can share a path with Grove"
 		}
 	}
-	p.Ahead += int(max(permitsTaken-own.Permits+1, 0))
+	surplus := int64(len(p.Rivals)) - own.Permits
+	p.Ahead, p.Rivals = p.Ahead+int(max(surplus+1, 0)), p.Rivals[max(surplus, 0):]
 	return p, true
 }
 

@@ -255,6 +255,9 @@ export class OperationDecoder {
       case Slot.asOwner:
         operation.asOwner = truth;
         return;
+      case Slot.ephemeralOnly:
+        operation.ephemeralOnly = truth;
+        return;
       case Slot.maxDepth:
         operation.maxDepth = this.low | 0;
         return;

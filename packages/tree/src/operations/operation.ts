@@ -33,10 +33,18 @@ export const Slot = {
   expectedAversion: 20,
   expectedCzxid: 21,
   asOwner: 22,
+  ephemeralOnly: 23,
 } as const;
 
 /** The slot of each request field, by its name in the operation table. */
-export const SLOT_BY_NAME = { ...Slot, prefix: Slot.path, quota: Slot.data, aversion: Slot.version, next: Slot.nextSequence };
+export const SLOT_BY_NAME = {
+  ...Slot,
+  prefix: Slot.path,
+  quota: Slot.data,
+  skipTag: Slot.data,
+  aversion: Slot.version,
+  next: Slot.nextSequence,
+};
 
 /** A decoded operation, either standalone or inside a multi or multiRead. Instances are reused. */
 export class Operation {
@@ -48,7 +56,7 @@ export class Operation {
   /** Byte range of the path, or of the prefix for getEphemerals. */
   pathStart = 0;
   pathEnd = 0;
-  /** Byte range of the data, or of the encoded limits for setQuota. */
+  /** Byte range of the data, of the encoded limits for setQuota, or of the skipped tag for getChildren. */
   dataStart = 0;
   dataEnd = 0;
   /** Expected version, or -1 for any. For setACL, this is the aversion. */
@@ -78,6 +86,7 @@ export class Operation {
   expectedAversion = -1;
   expectedCzxid: number | null = null;
   asOwner = false;
+  ephemeralOnly = false;
 
   reset(field: number): void {
     this.field = field;
@@ -108,5 +117,6 @@ export class Operation {
     this.expectedAversion = -1;
     this.expectedCzxid = null;
     this.asOwner = false;
+    this.ephemeralOnly = false;
   }
 }

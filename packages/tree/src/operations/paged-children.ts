@@ -3,7 +3,7 @@ import { RecordReader, RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
-import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX } from '../tree-limits';
+import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { Operation } from './operation';
@@ -25,6 +25,7 @@ const TAG_ENTRY_NAME = 0x0a;
 const TAG_ENTRY_STAT = 0x12;
 const TAG_ENTRY_DATA = 0x1a;
 const TAG_ENTRY_NO_DATA = 0x20;
+const SEQUENCE_DIGITS = 10;
 
 export type PageError = 'malformedToken' | 'tooLong' | null;
 
@@ -66,9 +67,15 @@ export class PagedChildren {
     let last = 0;
     const { rules } = this.access;
     let child = rules.firstVisible(token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent));
-    for (; child !== 0 && count < countMax; child = rules.nextVisible(child)) {
+    const tag = paged && operation.dataEnd > operation.dataStart ? buffer.subarray(operation.dataStart, operation.dataEnd) : null;
+    for (let skipped = 0; child !== 0 && count < countMax && skipped < PAGE_SEARCH_STEPS_MAX; child = rules.nextVisible(child)) {
       const before = out.length;
       this.rows += 1;
+      if (tag !== null && count > 0 && this.hasTag(child, parent, tag)) {
+        skipped += 1;
+        last = child;
+        continue;
+      }
       this.putChild(operation, parent, child, encoder);
       // End the page if the limit on evaluated ACL bytes is reached. A single ACL never exceeds that limit, so every page has at least one
       // child.
@@ -103,6 +110,19 @@ export class PagedChildren {
 
   get length(): number {
     return this.out.length;
+  }
+
+  /** Returns true if the child's name ends with `tag` and a sequence number. */
+  private hasTag(child: number, parent: number, tag: Uint8Array): boolean {
+    const { columns, arena } = this.store;
+    const ref = columns.get(child, Field.pathRef) >>> 0;
+    const [path, start] = [arena.bytesOf(ref), arena.offsetOf(ref)];
+    const end = start + columns.get(child, Field.pathLength);
+    const tagStart = end - SEQUENCE_DIGITS - tag.length;
+    if (tagStart < start + columns.get(parent, Field.pathLength)) return false;
+    for (let at = 0; at < tag.length; at += 1) if (path[tagStart + at] !== tag[at]) return false;
+    for (let at = end - SEQUENCE_DIGITS; at < end; at += 1) if ((path[at] ?? 0) < 0x30 || (path[at] ?? 0) > 0x39) return false;
+    return true;
   }
 
   private putChild(operation: Operation, parent: number, child: number, encoder: AnswerEncoder): void {

@@ -83,6 +83,17 @@ test('bounds the search for a deleted position, and continues it on the next pag
   expect(pages(driver, { pageToken }).map(({ nodes }) => nodes.map(({ path }) => path))).toEqual([[], ['/r/old']]);
 });
 
+test('ephemeralOnly returns ephemeral and unreadable znodes, and bounds the search of a page', () => {
+  const driver = treeOf('/r/a', '/r/private');
+  const sessionId = driver.open();
+  for (const path of ['/r/a/e', '/r/private/e']) driver.create(path, { kind: 'ephemeral' }, { sessionId });
+  driver.write({ type: 'setAcl', path: '/r/private', acl: NO_READ, aversion: null });
+  const create = { type: 'create', path: '/r/n', data: NO_BYTES, kind: 'persistent', sequential: true } as const;
+  driver.write({ type: 'multi', parts: new Array<typeof create>(PAGE_SEARCH_STEPS_MAX + 10).fill(create) });
+  expect(pages(driver, { ephemeralOnly: true }).map(({ nodes }) => nodes.length)).toEqual([0, 2]);
+  expect(listed(driver, { ephemeralOnly: true })).toEqual(['/r/private!', '/r/a/e']);
+});
+
 describe('permissions', () => {
   test('a znode whose ACL denies READ is listed without its data, Stat and descendants', () => {
     const driver = treeOf('/r/a', '/r/private/x');

@@ -1,11 +1,11 @@
 import { CauseMessage, ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
-import { Field } from '../memory/znode-columns';
+import { Field, RowKind } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import { FILTER_STEPS_MAX } from '../policy/rule-check';
 import type { TreeState } from '../state/tree-state';
-import { PAGE_BYTES_MAX, PAGE_CHILDREN_MAX } from '../tree-limits';
+import { PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
@@ -84,14 +84,18 @@ export class PagedSubtree {
   }
 
   /** Appends znodes until the page is full. Returns false if the limit on evaluated ACL bytes left no room for any znode. */
-  private putNodes(walk: SubtreeWalk, { pageSize, withoutData }: Operation): boolean {
+  private putNodes(walk: SubtreeWalk, { pageSize, withoutData, ephemeralOnly }: Operation): boolean {
     const { access } = this;
     const countMax = pageSize === 0 ? PAGE_CHILDREN_MAX : Math.min(pageSize, PAGE_CHILDREN_MAX);
-    for (let count = 0; walk.row !== 0 && count < countMax; count += 1) {
+    const { columns } = this.state.store;
+    for (let count = 0, skipped = 0; walk.row !== 0 && count < countMax && skipped < PAGE_SEARCH_STEPS_MAX;) {
       const isReadable = access.allows(walk.row, Permission.read) && access.rules.allowsRow(walk.row, Permission.read);
-      if (access.isExhausted) return count > 0;
+      if (access.isExhausted) return count + skipped > 0;
+      // An unreadable znode is never skipped, because that would reveal its kind.
+      if (ephemeralOnly && isReadable && columns.get(walk.row, Field.kind) !== RowKind.ephemeral) skipped += 1;
       // The first znode of a page is returned whatever its size.
-      if (!this.putNode(walk.row, isReadable, withoutData, count === 0 ? Infinity : PAGE_BYTES_MAX)) break;
+      else if (this.putNode(walk.row, isReadable, withoutData, count === 0 ? Infinity : PAGE_BYTES_MAX)) count += 1;
+      else break;
       walk.advance();
       if (access.rules.steps > FILTER_STEPS_MAX) break;
     }

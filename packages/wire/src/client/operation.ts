@@ -227,6 +227,7 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       if (operation.pageToken !== undefined) writer.bytesField(4, operation.pageToken);
       writer.booleanField(5, operation.withData ?? false);
       writer.booleanField(6, operation.withStat ?? false);
+      writer.stringField(7, operation.skipTag ?? '');
       break;
     case 'put':
       writer.stringField(1, operation.path);

@@ -370,20 +370,22 @@ class PutResponse(_message.Message):
     def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., created: bool = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class GetSubtreeRequest(_message.Message):
-    __slots__ = ("path", "page_size", "page_token", "without_data", "max_depth", "call")
+    __slots__ = ("path", "page_size", "page_token", "without_data", "max_depth", "ephemeral_only", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_DATA_FIELD_NUMBER: _ClassVar[int]
     MAX_DEPTH_FIELD_NUMBER: _ClassVar[int]
+    EPHEMERAL_ONLY_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     page_size: int
     page_token: bytes
     without_data: bool
     max_depth: int
+    ephemeral_only: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., without_data: bool = ..., max_depth: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., without_data: bool = ..., max_depth: _Optional[int] = ..., ephemeral_only: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class SubtreeNode(_message.Message):
     __slots__ = ("path", "data", "stat", "no_data", "unreadable")
@@ -412,13 +414,14 @@ class GetSubtreeResponse(_message.Message):
     def __init__(self, nodes: _Optional[_Iterable[_Union[SubtreeNode, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ..., cursor: _Optional[bytes] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class GetChildrenRequest(_message.Message):
-    __slots__ = ("path", "watch", "page_size", "page_token", "with_data", "with_stat", "call")
+    __slots__ = ("path", "watch", "page_size", "page_token", "with_data", "with_stat", "skip_tag", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     WATCH_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     WITH_DATA_FIELD_NUMBER: _ClassVar[int]
     WITH_STAT_FIELD_NUMBER: _ClassVar[int]
+    SKIP_TAG_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     watch: bool
@@ -426,8 +429,9 @@ class GetChildrenRequest(_message.Message):
     page_token: bytes
     with_data: bool
     with_stat: bool
+    skip_tag: str
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., watch: bool = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., with_data: bool = ..., with_stat: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., watch: bool = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., with_data: bool = ..., with_stat: bool = ..., skip_tag: _Optional[str] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class Child(_message.Message):
     __slots__ = ("name", "stat", "data", "no_data")

@@ -25,7 +25,7 @@ from .recipe import HoldKeeper
 from .znodes import PAGE_SIZE, child_of, list_ephemeral, name_of, read_stat
 
 _NEARBY_NODES = 8
-"""The size of the first page of children. Pages list the newest child first."""
+"""The size of the first page of children, which lists the newest. A semaphore reads two more per further permit."""
 
 
 def _token_up_to(zxid: int) -> bytes:
@@ -93,15 +93,17 @@ class LockKeeper(HoldKeeper):
             await super().watch_node(node, lambda: access.has_fired or is_due())
 
     async def _await_turn(self, position: Position) -> None:
-        if position.blocker is not None:
-            blocker = child_of(self.path, position.blocker.name)
-            with Changes(self, blocker) as changes:
+        if paths := [child_of(self.path, node.name) for node in position.watched]:
+            with contextlib.ExitStack() as stack:
+                watches = [stack.enter_context(Changes(self, path)) for path in paths]
                 try:
-                    if await read_stat(self.connection, blocker) is None:
-                        return
+                    for path in paths:
+                        if await read_stat(self.connection, path) is None:
+                            return
                 except NoAuthError:
-                    changes.is_refused = True
-                await self.await_change(changes)
+                    watches[0].is_refused = True
+                polled = max(watches, key=lambda each: each.is_refused)
+                await self.await_change(polled, lambda: any(each.has_fired for each in watches))
             return
         # Any holder can free a permit, so the children are read again only after enough deletions.
         with Changes(self, self.path, recursive=True) as changes:
@@ -123,7 +125,7 @@ class LockKeeper(HoldKeeper):
             except NoNodeError:
                 return None
             names += page.children
-            position = Position(own, names)
+            position = Position(own, names, bool(page.next_page_token))
             if not page.next_page_token or (position.ahead and not is_exact):
                 break
             request.get_children.page_token, request.get_children.page_size = page.next_page_token, PAGE_SIZE
@@ -146,6 +148,12 @@ class LockKeeper(HoldKeeper):
         return foreign_semaphore_refusal(leases, has_mutex)
 
     def _listing(self) -> pb.Request:
-        request = pb.Request()
-        request.get_children.path, request.get_children.page_size = self.path, _NEARBY_NODES
+        request, tag = pb.Request(), self._template[0]
+        node = parse_lock_node(tag + "0" * 10)
+        assert node is not None
+        request.get_children.path = self.path
+        request.get_children.page_size = _NEARBY_NODES + 2 * min(node.permits - 1, PAGE_SIZE)
+        if node.kind == "read":
+            # A reader never waits for other readers, so the server can omit them.
+            request.get_children.skip_tag = tag
         return request

@@ -85,9 +85,12 @@ def _oldest(nodes: Sequence[LockNode]) -> str | None:
 
 
 class Position:
-    """The position of one lock node among the children of its path. Only earlier nodes can block it."""
+    """The position of one lock node among the children of its path. Only earlier nodes can block it.
 
-    def __init__(self, node: LockNode, names: Sequence[str]) -> None:
+    `is_partial` means that there are earlier children than `names`.
+    """
+
+    def __init__(self, node: LockNode, names: Sequence[str], is_partial: bool = False) -> None:
         others = filter(None, map(parse_lock_node, names))
         earlier = [other for other in others if _sequence_distance(other.sequence, node.sequence) < 0]
         conflicts = [other for other in earlier if other.kind in _CONFLICTS[node.kind]]
@@ -97,6 +100,9 @@ class Position:
         blockers = conflicts + permits if node.permits == 1 else conflicts
         self.blocker = max(blockers, key=lambda other: _sequence_distance(other.sequence, node.sequence), default=None)
         """The nearest node that must be deleted. None if any holder of a permit can make room."""
+        permits.sort(key=lambda other: _sequence_distance(other.sequence, node.sequence))
+        self.watched = [self.blocker] if self.blocker else permits[-node.permits :] if is_partial else []
+        """The nodes of which one must be deleted first. Empty near the head of a semaphore's queue."""
         self.refusal: str | None = None
         """Why the node must leave the queue."""
         if node.kind != "instance" and any(other.is_latch for other in earlier):

@@ -42,21 +42,21 @@ export async function releaseLocks(context: Context, client: GroveClient, paths:
 }
 
 async function findOwners(client: GroveClient, root: string, { recursive, version }: Scope, owners: Map<string, number>): Promise<void> {
-  const isLockNode = (path: string): boolean => isLockName(posix.basename(path));
+  const isDeletedLockNode = (path: string): boolean => (recursive === true || path === root) && isLockName(posix.basename(path));
   const unreadable = (path: string): CliError =>
     new CliError(`${path} may be a live lock node, but you may not read it, so nothing was deleted; get the READ permission, ${OR_BREAK}`);
-  if (recursive !== true && !isLockNode(root)) return;
+  if (recursive !== true && !isDeletedLockNode(root)) return;
   try {
-    for await (const { nodes } of client.getSubtreePages(root, { withData: false })) {
-      for (const { path, stat } of nodes) {
-        if (!isLockNode(path) || (recursive !== true && path !== root)) continue;
-        if (stat === null) throw unreadable(path);
-        const isLive = stat.kind === 'ephemeral' && stat.ownerSessionId !== client.sessionId;
+    for await (const page of client.getSubtreePages(root, { withData: false, ephemeralOnly: true })) {
+      const hidden = page.unreadable.find(isDeletedLockNode);
+      if (hidden !== undefined) throw unreadable(hidden);
+      for (const { path, stat } of page.nodes.filter((node) => isDeletedLockNode(node.path))) {
+        const isLive = stat.ownerSessionId !== client.sessionId;
         if (isLive && (version === undefined || version === -1 || version === stat.version)) owners.set(path, stat.ownerSessionId);
       }
     }
   } catch (error) {
     if (!hasCode(error, ErrorCode.NOAUTH)) throw error;
-    if (isLockNode(root)) throw unreadable(root);
+    if (isDeletedLockNode(root)) throw unreadable(root);
   }
 }

@@ -1,8 +1,9 @@
+import { ErrorCode } from '@grove/client';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { json, table } from '../../output/format';
 import { warnIfPartial } from '../../client/policy-restriction';
-import { walkTree } from '../../client/walk-tree';
+import { hasCode } from '../../errors/cli-error';
 
 /** Implements `grove count` and `ephemerals`. */
 
@@ -24,10 +25,20 @@ export async function listEphemerals(context: Context, path = '/', options: { re
   checkPath(path);
   const found: { path: string; session: number }[] = [];
   await withClient(context, async (client) => {
-    await walkTree(client, path, ({ path: each, stat }) => {
-      const session = stat.ownerSessionId;
-      if (stat.kind === 'ephemeral' && (options.session ?? session) === session) found.push({ path: each, session });
-    });
+    // A subtree's pages have no error for a missing root or for a znode whose ACL hides its children, unlike a listing.
+    const checkListable = (each: string): Promise<unknown> => client.getChildrenPages(each, { pageSize: 1 }).next();
+    await checkListable(path);
+    for await (const { nodes, unreadable } of client.getSubtreePages(path, { withData: false, ephemeralOnly: true })) {
+      for (const { path: each, stat } of nodes) {
+        const session = stat.ownerSessionId;
+        if ((options.session ?? session) === session) found.push({ path: each, session });
+      }
+      for (const each of unreadable) {
+        await checkListable(each).catch((error: unknown) => {
+          if (!hasCode(error, ErrorCode.NONODE)) throw error;
+        });
+      }
+    }
     await warnIfPartial(context, client, path);
   });
   found.sort((a, b) => (a.path < b.path ? -1 : 1));
