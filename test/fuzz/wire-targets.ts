@@ -21,7 +21,6 @@ import {
   encodeSessionsExpired,
   encodeSnapshot,
   encodeWatchRequest,
-  encodeWatchResponse,
   encodeZnodesReaped,
   EntryGroupBuilder,
   failingPart,
@@ -43,6 +42,7 @@ import {
   decodeSessionOpened,
   decodeSessionsExpired,
   decodeZnodesReaped,
+  encodeWatchResponse,
 } from '@grove/wire/dist/testing/codecs';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';

@@ -23,8 +23,8 @@ interface UpdateTarget {
  * ten times as many contenders cost each of them fewer than two further attempts.
  * @internal
  */
-export function conflictDelayMs(conflicts: number): number {
-  return Math.random() * Math.min(1_000, 4 ** (conflicts + 1));
+export function conflictDelayMs(conflicts: number, random = Math.random()): number {
+  return random * Math.min(1_000, 4 ** (conflicts + 1));
 }
 
 /** Implements `GroveClient.update`. */

@@ -1,6 +1,7 @@
 import type { Caller } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
 import type { RecipeServicePorts, Result } from './ports';
+import { within, type Task } from './task';
 
 export interface SessionKey {
   readonly sessionId: number;
@@ -13,6 +14,8 @@ export interface Confirmation {
   readonly atMs: number;
   readonly timeoutMs: number;
 }
+
+type Renewal = Confirmation & { readonly confirmedMsAgo: number };
 
 /**
  * Polling interval while waiting for the leader to confirm that a session is alive. Replicas report active sessions to the leader every 100
@@ -37,6 +40,11 @@ export const CONFIRMATION_TIMEOUT_MS = 1_500;
 const DEFAULT_WAIT_MS = 1_000;
 /** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
 const RENEWAL_INTERVAL_MS = 1_000;
+const NOT_CONFIRMED = {
+  ok: false,
+  code: ErrorCode.CONNECTIONLOSS,
+  message: 'the leader did not confirm the session in time; retry on another replica',
+} as const;
 
 /** Returns the age up to which a confirmation is used without waiting for a new one. */
 export function recentMs(timeoutMs: number, isFirst: boolean): number {
@@ -55,55 +63,37 @@ export function renewalOf({ atMs, timeoutMs }: Confirmation, arrivedMs: number):
   return { validMs, nextCallMs: Math.floor(Math.max(0, Math.min(RENEWAL_INTERVAL_MS, timeoutMs / 10) - overdueMs)) };
 }
 
-/**
- * Renews a session and calls `done` once the leader has recently confirmed that the session is alive. Stops early if `shouldContinue`
- * returns false.
- */
-export function confirmSession(
+/** Renews a session, and passes the leader's last confirmation of it to `done`. */
+export function renewSession(
   { engine, clock }: RecipeServicePorts,
   session: SessionKey,
   caller: Caller | undefined,
-  shouldContinue: () => boolean,
-  done: (result: Result<Confirmation>) => void,
-  isFirst = false,
+  done: (result: Result<Renewal>) => void,
 ): void {
-  const sinceMs = clock.nowMs();
-  let isDone = false;
-  const settle = (result: Result<Confirmation>): void => {
-    if (isDone) return;
-    isDone = true;
-    clock.clearTimer(limit);
-    if (shouldContinue()) done(result);
-  };
-  const limit = clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
-    settle({
-      ok: false,
-      code: ErrorCode.CONNECTIONLOSS,
-      message: 'the leader did not confirm the session in time; retry on another replica',
-    }),
+  engine.keepAlive(
+    session,
+    (result) => done(result.ok ? { ok: true, value: { ...result.value, atMs: clock.nowMs() - result.value.confirmedMsAgo } } : result),
+    caller,
   );
-  const poll = (): void => {
-    if (isDone) return;
-    if (!shouldContinue()) {
-      isDone = true;
-      clock.clearTimer(limit);
-      return;
-    }
-    engine.keepAlive(
-      session,
-      (result) => {
-        if (!result.ok) {
-          settle(result);
-          return;
-        }
-        const { confirmedMsAgo, timeoutMs } = result.value;
-        const atMs = clock.nowMs() - confirmedMsAgo;
-        if (confirmedMsAgo <= recentMs(timeoutMs, isFirst) || atMs + ROUNDING_MS >= sinceMs)
-          settle({ ok: true, value: { atMs, timeoutMs } });
-        else if (!isDone) clock.setTimer(POLL_INTERVAL_MS, poll);
-      },
-      caller,
-    );
-  };
-  poll();
+}
+
+/** Renews a session, and waits until the leader has recently confirmed that the session is alive. */
+export function* confirmSession(
+  ports: RecipeServicePorts,
+  session: SessionKey,
+  caller: Caller | undefined,
+  isFirst = false,
+): Task<Result<Confirmation>> {
+  const { clock } = ports;
+  const sinceMs = clock.nowMs();
+  const remainingMs = (): number => sinceMs + CONFIRMATION_TIMEOUT_MS - clock.nowMs();
+  for (;;) {
+    const result = yield* within<Result<Renewal>>(clock, remainingMs(), (done) => renewSession(ports, session, caller, done));
+    if (result === null) return NOT_CONFIRMED;
+    if (!result.ok) return result;
+    const { atMs, confirmedMsAgo, timeoutMs } = result.value;
+    if (confirmedMsAgo <= recentMs(timeoutMs, isFirst) || atMs + ROUNDING_MS >= sinceMs) return result;
+    if (remainingMs() <= 0) return NOT_CONFIRMED;
+    yield* within(clock, Math.min(POLL_INTERVAL_MS, remainingMs()));
+  }
 }

@@ -1,9 +1,11 @@
 import { bookmarkIntervalMs, type PartSink, type TimerHandle } from '@grove/engine';
-import { encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
+import { ErrorCode, encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
+import type { QueueView } from './path-queues';
 import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, Result, CallerAuth } from './ports';
+import { fail, runTask, valueOf, type Task } from './task';
 
 /**
  * The minimum interval between two responses. The actual interval grows with the number of lock holders: a list of 10,000 holders is sent
@@ -35,22 +37,14 @@ export class FollowCall implements QueueListener {
   ) {}
 
   start(): void {
-    const { request, auth, deps } = this;
-    const { path, minZxid } = request;
-    const readQueue = (): void => {
-      deps.queues.read(
-        path,
-        minZxid,
-        auth,
-        this.onSuccess(({ queue }) => {
-          this.queue = queue;
-          queue.subscribe(this, auth);
-          this.sendIfDue();
-        }),
-      );
-    };
-    const waitForZxid = (): void => deps.calls.waitForZxid(minZxid, path, auth, this.onSuccess(readQueue));
-    deps.calls.charge(path, auth, this.onSuccess(waitForZxid));
+    runTask(
+      this.open(),
+      this.onSuccess(({ queue }) => {
+        this.queue = queue;
+        queue.subscribe(this, this.auth);
+        this.sendIfDue();
+      }),
+    );
   }
 
   cancel(): void {
@@ -68,6 +62,16 @@ export class FollowCall implements QueueListener {
     if (this.isDone) return;
     this.cancel();
     this.sink.end(code, message, retryAfterMs);
+  }
+
+  private *open(): Task<QueueView> {
+    const { request, auth, deps } = this;
+    const { path, minZxid } = request;
+    // Charge one read to the caller's rate limit, which the reads of a queue bypass.
+    const charged = yield* deps.calls.run({ type: 'exists', path, watch: false }, auth, 'any', { allowReadOnly: true });
+    if (charged.code === ErrorCode.THROTTLEDOP) fail(charged);
+    yield* deps.calls.waitForZxid(minZxid, path, auth);
+    return yield* valueOf((done) => deps.queues.read(path, minZxid, auth, done));
   }
 
   private sendIfDue(): void {

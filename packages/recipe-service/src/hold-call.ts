@@ -11,7 +11,7 @@ import { asAuthenticated, type CallerAuth, type Failure, type Result } from './p
 import type { QueueSnapshot } from './queue-snapshot';
 import { checkForeignSemaphores } from './semaphore-check';
 import { releaseInSession } from './session-release';
-import { TaskFailure, awaiting, check, fail, refuse, valueOf, type Task } from './task';
+import { TaskFailure, awaiting, check, fail, refuse, valueOf, within, type Task } from './task';
 
 /** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
 const EXEMPT_INTERVAL_MS = 100;
@@ -103,7 +103,11 @@ export class HoldCall {
       sessionId = code === ErrorCode.AUTHFAILED || code === ErrorCode.NOAUTH ? engine.findSession(secret, this.request.token) : 0;
       if (sessionId === 0) throw error;
     }
-    yield* this.inSession(sessionId, RELEASED, (done) => engine.closeSession({ sessionId, sessionSecret: secret }, done));
+    yield* this.inSession(
+      sessionId,
+      RELEASED,
+      awaiting<Result<unknown>>((done) => engine.closeSession({ sessionId, sessionSecret: secret }, done)),
+    );
   }
 
   /** Finds the caller's lock node, or creates it in a first call. */
@@ -133,7 +137,7 @@ export class HoldCall {
       (session === undefined
         ? ports.engine.findSession(keys.secret, token) !== 0
         : ports.engine.ephemeralsOf(session.sessionId, path).some((each) => each.startsWith(prefix)));
-    yield* valueOf((done) => calls.waitForZxid(token, path, auth, done, { isExempt: this.isExempt }));
+    yield* calls.waitForZxid(token, path, auth, { isExempt: this.isExempt });
     const { order } = yield* this.readQueue(token);
     let name = order.find(keys.prefix);
     if (name === null && token === 0) {
@@ -169,7 +173,7 @@ export class HoldCall {
     // Password verification can be slow, and must not count against the time limit for reaching the leader.
     const auth = asAuthenticated(this.auth, yield* valueOf((done) => ports.engine.authenticate(caller, credentials, done)));
     const details = { linearizable: true, isExempt: this.isExempt };
-    const read = yield* this.within<Omit<Failure, 'ok'>>(CONFIRMATION_TIMEOUT_MS, (done) =>
+    const read = yield* within<Omit<Failure, 'ok'>>(ports.clock, CONFIRMATION_TIMEOUT_MS, (done) =>
       calls.do({ type: 'exists', path, watch: false }, auth, done, details),
     );
     if (read?.code === ErrorCode.NONODE) throw new Lost(NODE_GONE);
@@ -184,9 +188,7 @@ export class HoldCall {
 
   private confirm({ sessionId }: LockNodeRef, isFirst = false): Task<Confirmation> {
     const session = this.request.session ?? { sessionId, sessionSecret: this.keys.secret };
-    return this.inSession(sessionId, NODE_GONE, (done) =>
-      confirmSession(this.deps.ports, session, this.auth.caller, () => !this.isDone, done, isFirst),
-    );
+    return this.inSession(sessionId, NODE_GONE, confirmSession(this.deps.ports, session, this.auth.caller, isFirst));
   }
 
   /** Returns null once the lock is granted, and the caller's position after `waitMs`. Responding sooner would cost a response per release. */
@@ -203,7 +205,7 @@ export class HoldCall {
     const isWaiting = (): boolean => (order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null;
     let listener: QueueListener | undefined;
     try {
-      const remainingMs = Math.max(0, this.arrivedMs + waitMs - this.deps.ports.clock.nowMs());
+      const remainingMs = this.arrivedMs + waitMs - this.deps.ports.clock.nowMs();
       const subscribe = (done: (failure: Failure | null) => void): void => {
         const onOrder = (next: QueueSnapshot): void => {
           // Ignore a snapshot that was read before this caller's lock node was created.
@@ -212,7 +214,7 @@ export class HoldCall {
         };
         queue.subscribe((listener = { onOrder, onFailure: done }), auth);
       };
-      const failure = isWaiting() ? yield* this.within(remainingMs, subscribe) : null;
+      const failure = isWaiting() ? yield* within(this.deps.ports.clock, remainingMs, subscribe) : null;
       if (failure !== null) fail(failure);
       const ahead = order.aheadOf(keys.prefix);
       if (ahead === null) throw new Lost(NODE_GONE);
@@ -236,26 +238,14 @@ export class HoldCall {
   }
 
   /** Runs an operation on the lock node's session. If that has ended, the call ends as LOST with `reason`. */
-  private *inSession<T>(sessionId: number, reason: string, start: (done: (result: Result<T>) => void) => void): Task<T> {
-    const result = yield* awaiting(start);
+  private *inSession<T>(sessionId: number, reason: string, operation: Task<Result<T>>): Task<T> {
+    const result = yield* operation;
     if (result.ok) return result.value;
     if (result.code !== ErrorCode.SESSIONEXPIRED) fail(result);
     // If the session is a caller's own and this call has omitted it, LOST would hide a node that blocks the queue.
     const { path, session } = this.request;
     check(session !== undefined || this.deps.ports.engine.ephemeralsOf(sessionId, path).length === 0, OTHER_SESSION);
     throw new Lost(reason);
-  }
-
-  /** Returns the result of an operation, or null after `limitMs`. */
-  private *within<T>(limitMs: number, start: (done: (result: T) => void) => void): Task<T | null> {
-    const { clock } = this.deps.ports;
-    let resume: (result: T | null) => void = () => undefined;
-    const timer = clock.setTimer(limitMs, () => resume(null));
-    try {
-      return yield* awaiting<T | null>((done) => start((resume = done)));
-    } finally {
-      clock.clearTimer(timer);
-    }
   }
 }
 

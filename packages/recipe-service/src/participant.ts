@@ -1,6 +1,6 @@
 import { ErrorCode, causeOf } from '@grove/wire';
 import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
-import { confirmSession, recentMs, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
+import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
 import { createLockPath } from './lock-path';
@@ -108,18 +108,10 @@ export class Participant {
     }
     const node = this.peek();
     if (node === null) return null;
-    const { engine, clock } = this.deps.ports;
     const session = this.sessionOf(node);
     const confirmation =
       this.confirmation ??
-      (yield* this.confirm((done) =>
-        engine.keepAlive(
-          session,
-          (result) =>
-            done(result.ok ? { ok: true, value: { ...result.value, atMs: clock.nowMs() - result.value.confirmedMsAgo } } : result),
-          this.auth.caller,
-        ),
-      ));
+      this.accept(yield* awaiting<Result<Confirmation>>((done) => renewSession(this.deps.ports, session, this.auth.caller, done)));
     return confirmation && this.arrivedMs + waitMsOf(waitMs, confirmation.timeoutMs);
   }
 
@@ -129,7 +121,7 @@ export class Participant {
     const session = this.sessionOf(node);
     let { confirmation } = this;
     if (confirmation === null || ports.clock.nowMs() - confirmation.atMs > recentMs(confirmation.timeoutMs, !isRenewal)) {
-      confirmation = yield* this.confirm((done) => confirmSession(ports, session, this.auth.caller, () => true, done));
+      confirmation = this.accept(yield* confirmSession(ports, session, this.auth.caller));
     }
     return confirmation && { state: 'held', sessionId: session.sessionId, ...renewalOf(confirmation, this.arrivedMs) };
   }
@@ -167,8 +159,7 @@ export class Participant {
   }
 
   /** Returns null if the session has ended. */
-  private *confirm(start: (done: (result: Result<Confirmation>) => void) => void): Task<Confirmation | null> {
-    const result = yield* awaiting<Result<Confirmation>>(start);
+  private accept(result: Result<Confirmation>): Confirmation | null {
     if (result.ok) return (this.confirmation = result.value);
     if (result.code !== ErrorCode.SESSIONEXPIRED) fail(result);
     check(this.peek() === null || this.own !== undefined, OTHER_SESSION);

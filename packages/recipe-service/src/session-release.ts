@@ -23,8 +23,7 @@ export function* releaseInSession(
   const auth = asAuthenticated({ caller: connection, credentials: [] }, login);
   // After either step, this replica has applied the create, or the create can no longer succeed.
   if (request.token === 0) yield* nodeCreator.consumeId(request, keys, auth);
-  else if (request.token > engine.appliedZxid)
-    yield* valueOf((done) => calls.waitForZxid(request.token, request.path, auth, done, details));
+  else if (request.token > engine.appliedZxid) yield* calls.waitForZxid(request.token, request.path, auth, details);
   const prefix = childOf(request.path, keys.prefix);
   const path =
     nodeCache.get(keys.prefix)?.lockNode.znode ??

@@ -1,3 +1,4 @@
+import type { Clock } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
 import type { Failure, Result } from './ports';
 
@@ -35,6 +36,20 @@ export function* awaiting<T>(step: Step<T>): Task<T> {
 export function* valueOf<T>(start: (done: (result: Result<T>) => void) => void): Task<T> {
   const result = yield* awaiting<Result<T>>(start);
   return result.ok ? result.value : fail(result);
+}
+
+/** Returns the result of an operation, or null after `limitMs`. Without an operation, it sleeps. */
+export function* within<T>(clock: Clock, limitMs: number, start?: (done: (result: T) => void) => void): Task<T | null> {
+  let resume: (result: T | null) => void = () => undefined;
+  const timer = clock.setTimer(Math.max(0, limitMs), () => resume(null));
+  try {
+    return yield* awaiting<T | null>((done) => {
+      resume = done;
+      start?.(done);
+    });
+  } finally {
+    clock.clearTimer(timer);
+  }
 }
 
 /** Runs a task and replies with its result. Cancelling runs the task's `finally` blocks, which must not yield. */

@@ -1,5 +1,5 @@
 import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryAnswer, type UnaryKind } from '@grove/wire';
-import type { RecipeServicePorts, Result, CallerAuth } from './ports';
+import type { RecipeServicePorts, CallerAuth } from './ports';
 import { awaiting, fail, type Task } from './task';
 
 export interface CallDetails {
@@ -63,32 +63,11 @@ export class TreeCalls {
     return answer.code === ErrorCode.OK || expected === 'any' || expected.includes(answer.code) ? answer : fail(answer);
   }
 
-  /** Charges one read to the caller's rate limit, which the reads of a queue bypass. Fails only with THROTTLEDOP. */
-  charge(path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
-    this.do(
-      { type: 'exists', path, watch: false },
-      auth,
-      ({ code, message, retryAfterMs }) => {
-        done(code === ErrorCode.THROTTLEDOP ? { ok: false, code, message, retryAfterMs } : reached);
-      },
-      { allowReadOnly: true },
-    );
-  }
-
   /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */
-  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void, details: CallDetails = {}): void {
-    if (zxid === 0) {
-      done(reached);
-      return;
-    }
-    const onResponse = ({ code, message, retryAfterMs }: UnaryAnswer<'exists'>): void => {
-      const isReached = code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH;
-      done(isReached ? reached : { ok: false, code, message, retryAfterMs });
-    };
-    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { ...details, minZxid: zxid });
+  *waitForZxid(minZxid: number, path: string, auth: CallerAuth, details: CallDetails = {}): Task<void> {
+    if (minZxid !== 0)
+      yield* this.run({ type: 'exists', path, watch: false }, auth, [ErrorCode.NONODE, ErrorCode.NOAUTH], { ...details, minZxid });
   }
 }
-
-const reached = { ok: true, value: null } as const;
 
 const unreadable = { zxid: 0, code: ErrorCode.OUTCOMEUNKNOWN, message: 'the response could not be decoded', retryAfterMs: 0, result: null };

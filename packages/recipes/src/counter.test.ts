@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError, conflictDelayMs } from '@grove/client';
 import { SeededRandom } from '@grove/test-kit';
 import { Counter } from './counter';
 import type { Sessions } from './sessions';
@@ -21,7 +21,8 @@ async function writesPerAddition(contenders: number, latencyMs: number): Promise
       [text, version] = [next, version + 1];
     };
     const client = { unordered: { getData }, setData };
-    const sessions = { sleep, writer: () => Promise.resolve(client), writes: { track: (call: unknown) => call } };
+    const backOff = (conflicts: number): Promise<void> => sleep(conflictDelayMs(conflicts));
+    const sessions = { backOff, writer: () => Promise.resolve(client), writes: { track: (call: unknown) => call } };
     return new Counter(sessions as unknown as Sessions, '/count');
   });
   const added = Promise.all(counters.map((counter) => counter.add()));

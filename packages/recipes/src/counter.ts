@@ -1,4 +1,4 @@
-import { ErrorCode, conflictDelayMs } from '@grove/client';
+import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { textOf } from './cached-znodes';
@@ -68,7 +68,7 @@ export class Counter {
         // writer's change.
         if (!hasCode(error, ErrorCode.BADVERSION, ErrorCode.NODEEXISTS, ErrorCode.NONODE)) throw error;
       }
-      await this.sessions.sleep(conflictDelayMs(conflicts));
+      await this.sessions.backOff(conflicts);
     }
   }
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { ErrorCode, GroveError, checkFunction } from '@grove/client';
+import { ErrorCode, GroveError, checkFunction, conflictDelayMs } from '@grove/client';
 import type { Acl, GroveClient, SessionState, StateListener } from '@grove/client';
 import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
@@ -16,6 +16,8 @@ export interface SessionsPorts {
   open(signal?: AbortSignal): Promise<GroveClient>;
   /** Sleeps for `ms` milliseconds. May resolve early if `signal` is aborted. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  /** Returns a number from 0 up to 1. Default: `Math.random`. */
+  random?(): number;
   /** True if `open` can use other credentials than before, so that it is worth retrying after a rejection. */
   readonly hasRenewableCredentials?: boolean;
 }
@@ -123,6 +125,11 @@ export class Sessions {
     if (this.holds.lost.size === 0 || this.isClosed) return;
     const [hold] = this.holds.lost;
     throw new GroveError(ErrorCode.LOCKEXPIRED, path, `this client has lost the lock ${hold?.path}; stop the work, and release that lock`);
+  }
+
+  /** Sleeps after a compare-and-set has failed for the first time (0) or again. */
+  backOff(conflicts: number): Promise<void> {
+    return this.sleep(conflictDelayMs(conflicts, this.ports.random?.()));
   }
 
   sleep(ms: number): Promise<void> {

@@ -596,7 +596,7 @@ describe('messages that use the generated code', () => {
     expect(plain(wire.decodeCloseSessionRequest(wire.messageCodec.encode('CloseSessionRequest', credentials)))).toEqual(plain(credentials));
     expect(wire.messageCodec.decode('CloseSessionResponse', wire.encodeCloseSessionResponse({ zxid: 7 }))).toEqual({ zxid: 7 });
     expect(plain(wire.decodeWatchRequest(wire.encodeWatchRequest(watch)))).toEqual(plain(watch));
-    expect(plain(wire.decodeWatchResponse(reencode(v1.WatchResponse, wire.encodeWatchResponse(response))))).toEqual(plain(response));
+    expect(plain(wire.decodeWatchResponse(reencode(v1.WatchResponse, codecs.encodeWatchResponse(response))))).toEqual(plain(response));
     expect(wire.decodeStatusResponse(wire.encodeStatusResponse(status))).toEqual(status);
     expect(wire.decodeServerInfo(wire.encodeServerInfo(info))).toEqual(info);
   });

@@ -71,7 +71,7 @@ export { claimHeadroom } from './encoding/headroom';
 export { pooledCopy } from './encoding/pooled-copy';
 export { cleanSetting } from './encoding/setting-text';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';
-export { WatchEventTypeNumber, decodeWatchResponse, encodeWatchResponse, writeWatchEvent } from './client/watch';
+export { WatchEventTypeNumber, decodeWatchResponse, writeWatchEvent } from './client/watch';
 export type {
   DecodedEvent,
   EncodedEventDetails,

@@ -34,7 +34,7 @@ export class SimulatedProcess {
   async start(): Promise<Recipes> {
     const open = (): Promise<GroveClient> => this.open();
     const sleep = (ms: number): Promise<void> => new Promise((resolve) => void this.after(ms, resolve));
-    const recipes = new Recipes(new Sessions(await open(), { open, sleep }));
+    const recipes = new Recipes(new Sessions(await open(), { open, sleep, random: () => this.run.cluster.random() }));
     recipes.onEvent(() => (this.renewed += 1));
     return recipes;
   }

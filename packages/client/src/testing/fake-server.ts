@@ -15,11 +15,11 @@ import {
   encodeServerInfo,
   encodeStatusDetails,
   encodeStatusResponse,
-  encodeWatchResponse,
   errorName,
   grpcStatusOf,
   visitSessionRequest,
 } from '@grove/wire';
+import { encodeWatchResponse } from '@grove/wire/dist/testing/codecs';
 import type {
   ClusterMember,
   DryRun,

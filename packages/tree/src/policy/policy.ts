@@ -1,4 +1,4 @@
-import { ADMIN_ROLE, POLICY_PATH, Right, decodePolicy, type AccessPolicy, type AccessUser, type RightName } from '@grove/wire';
+import { ADMIN_ROLE, POLICY_PATH, Right, bitsOf, decodePolicy, type AccessPolicy, type AccessUser } from '@grove/wire';
 import { FEATURE_LEVEL_NEWEST, Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
@@ -133,10 +133,6 @@ function validatePolicy({ users, roles, rules, revoked }: AccessPolicy, featureL
   return admins.some((subject) => /^(world|auth|ip):/.test(subject))
     ? `the role ${ADMIN_ROLE} cannot have members with the world, auth or ip scheme`
     : null;
-}
-
-function bitsOf(names: readonly RightName[] = []): number {
-  return names.reduce((bits, name) => bits | Right[name], 0);
 }
 
 function append<Value>(lists: Map<string, Value[]>, key: string, value: Value): void {

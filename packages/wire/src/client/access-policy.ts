@@ -200,3 +200,8 @@ function text(value: unknown, at: string, form: RegExp, requirement: string): st
   if (typeof value === 'string' && form.test(value)) return value;
   throw new PolicyError(`${at}: ${requirement}`);
 }
+
+/** Returns the bit mask of the named permissions. */
+export function bitsOf(names: readonly RightName[] = []): number {
+  return names.reduce((bits, name) => bits | Right[name], 0);
+}

@@ -1,4 +1,5 @@
-import { decodeWatchResponse, encodeWatchResponse } from './watch';
+import { encodeWatchResponse } from '../testing/codecs';
+import { decodeWatchResponse } from './watch';
 
 test.each(['/short', '/long'.repeat(20), '/é'.repeat(20), '/\ufffd'.repeat(20)])(
   'an event path in a Buffer is decoded strictly: %s',

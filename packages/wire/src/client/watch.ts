@@ -1,7 +1,7 @@
 import type { Credential } from './acl';
 import { ByteReader } from '../encoding/byte-reader';
-import { ByteWriter } from '../encoding/byte-writer';
-import { readStat, writeStat } from './stat';
+import type { ByteWriter } from '../encoding/byte-writer';
+import { readStat } from './stat';
 import type { Stat } from './stat';
 
 /** Codecs for the Watch stream. */
@@ -192,20 +192,6 @@ export function readWatchEvent(reader: ByteReader): DecodedEvent | null {
   if (cursor !== undefined && cursor.length > 0) (details ??= {}).cursor = cursor;
   const name = eventTypeNames[type];
   return name === undefined ? null : { type: name, path, zxid, details };
-}
-
-export function encodeWatchResponse(response: WatchResponse): Uint8Array {
-  const writer = new ByteWriter(256);
-  for (const event of response.events) {
-    const begin = writer.beginMessage(1);
-    const { stat, ...details } = event;
-    writeWatchEvent(writer, WatchEventTypeNumber[event.type], event.path, event.zxid, details);
-    if (stat !== undefined) writeStat(writer, 6, stat);
-    writer.endMessage(begin);
-  }
-  writer.integerField(2, response.zxid);
-  writer.bytesField(3, response.cursor);
-  return writer.take();
 }
 
 /** Returns null if the input is malformed. Skips events of unknown types. */

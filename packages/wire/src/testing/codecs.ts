@@ -3,7 +3,10 @@ import type { CallOptions } from '../client/call-options';
 import { messageCodec } from '../client/message-codec';
 import { HoldKindNumber } from '../client/recipe';
 import type { FollowHoldersRequest, HoldRequest, HoldResponse, HoldersList } from '../client/recipe';
+import { writeStat } from '../client/stat';
+import { WatchEventTypeNumber, writeWatchEvent, type WatchResponse } from '../client/watch';
 import type { SessionGrant } from '../codec';
+import { ByteWriter } from '../encoding/byte-writer';
 import type {
   FeatureLevelRaised,
   ReapedZnode,
@@ -76,4 +79,18 @@ export function encodeFeatureLevelRaised(payload: FeatureLevelRaised): Uint8Arra
 
 export function decodeFeatureLevelRaised(buffer: Uint8Array, start?: number, end?: number): FeatureLevelRaised | null {
   return messageCodec.decode('peer.FeatureLevelRaised', buffer, start, end);
+}
+
+export function encodeWatchResponse(response: WatchResponse): Uint8Array {
+  const writer = new ByteWriter(256);
+  for (const event of response.events) {
+    const begin = writer.beginMessage(1);
+    const { stat, ...details } = event;
+    writeWatchEvent(writer, WatchEventTypeNumber[event.type], event.path, event.zxid, details);
+    if (stat !== undefined) writeStat(writer, 6, stat);
+    writer.endMessage(begin);
+  }
+  writer.integerField(2, response.zxid);
+  writer.bytesField(3, response.cursor);
+  return writer.take();
 }

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { HistoryAccess } from '@grove/engine';
 import { PastAccess } from '@grove/tree';
-import { RULE_DEPTH_MAX, RULE_PATH_LENGTH_MAX, Right, decodePolicy, isWithin, type AccessRule } from '@grove/wire';
+import { RULE_DEPTH_MAX, RULE_PATH_LENGTH_MAX, Right, bitsOf, decodePolicy, isWithin } from '@grove/wire';
 
 /**
  * Returns the permissions that a rule denies in `source`, and that its subject could have on a copy at `destination`. Every grant counts,
@@ -34,10 +34,6 @@ export function liftedDenials(source: string, destination: string, view: Pick<Hi
     lifted |= bitsOf(deny) & possible & ~kept;
   }
   return lifted;
-}
-
-function bitsOf(names: AccessRule['deny'] = []): number {
-  return names.reduce((bits, name) => bits | Right[name], 0);
 }
 
 /** Returns a path and its ancestors, down to the greatest depth that a rule can have. */
