@@ -12,7 +12,7 @@ export { RoundRobinQueue } from './round-robin-queue';
 export { LogReplay } from './log/log-replay';
 export { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from './startup/new-cluster';
 export type { RescuedState, RescuedDataDir, SequenceMarks } from './startup/new-cluster';
-export { bookmarkIntervalMs } from './watches/watch-streams';
+export { bookmarkIntervalMs } from './watches/watch-call';
 export type { Inspection } from './administration/inspection';
 export type { AuditedOperation, Principal } from '@grove/tree';
 export { CREATED_PARENTS_MAX } from '@grove/tree';

@@ -7,7 +7,7 @@ export type { ResolvedPrincipal } from './policy/principals';
 export { Tree } from './tree';
 export type { ImportView } from './imports/import-view';
 export type { HistoryView } from './state/change-history';
-export { WatchTable, textBytes } from './watch-table';
+export { WatchTable, requestedValuesOf, textBytes } from './watch-table';
 export {
   CREATED_PARENTS_MAX,
   LIST_BYTES_MAX,

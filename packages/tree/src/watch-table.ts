@@ -11,6 +11,8 @@ const KindBit = { data: 1, exists: 2, child: 4, persistent: 8, persistentRecursi
 const OF_ZNODE = KindBit.data | KindBit.exists | KindBit.persistent | KindBit.persistentRecursive;
 const OF_CHILDREN = KindBit.child | KindBit.persistent;
 const ONE_SHOT = KindBit.data | KindBit.exists | KindBit.child;
+/** The one-shot watches on a znode that each kind of change triggers. */
+const FIRED_BY = { created: KindBit.exists, dataChanged: KindBit.data | KindBit.exists, deleted: ONE_SHOT };
 const KIND_MASK = 31;
 /**
  * The options of the two persistent watch kinds are stored in the same word as the kind bits. Each kind has a 4-bit event type mask (0
@@ -111,7 +113,7 @@ export class WatchTable<W> {
 
   /** Adds a watch. Adding a persistent watch again merges the old and new options. */
   add(kind: WatchKind, path: string, watcher: W, options?: WatchOptions): void {
-    if (options?.withData === true || options?.withPreviousData === true) this.onValuesRequested();
+    if (requestedValuesOf(options) !== 0) this.onValuesRequested();
     this.onWatchAdded();
     let watchers = this.byPath.get(path);
     if (watchers === undefined) {
@@ -137,11 +139,7 @@ export class WatchTable<W> {
   remove(path: string, watcher: W, kinds?: readonly WatchKind[]): boolean {
     const watchers = this.byPath.get(path);
     const bits = watchers?.get(watcher) ?? 0;
-    let removedKinds = KIND_MASK;
-    if (kinds !== undefined) {
-      removedKinds = 0;
-      for (const kind of kinds) removedKinds |= KindBit[kind];
-    }
+    const removedKinds = kinds?.reduce((mask, kind) => mask | KindBit[kind], 0) ?? KIND_MASK;
     if (watchers === undefined || (bits & removedKinds) === 0) {
       return false;
     }
@@ -155,12 +153,7 @@ export class WatchTable<W> {
   removeWatcher(watcher: W): void {
     this.recipients.delete(watcher);
     this.childRecipients.delete(watcher);
-    const known = this.byWatcher.get(watcher);
-    if (known !== undefined) {
-      for (const path of known.paths) {
-        this.remove(path, watcher);
-      }
-    }
+    for (const path of this.byWatcher.get(watcher)?.paths ?? []) this.remove(path, watcher);
   }
 
   has(kind: WatchKind, path: string, watcher: W): boolean {
@@ -204,32 +197,12 @@ export class WatchTable<W> {
    * finish with `resumeDelivery` before passing another change.
    */
   onChange(change: ChangeRecord, emit: Emit<W>, shouldYield: () => boolean = never): boolean {
-    if (this.watches === 0) {
-      return true;
-    }
-    const { path } = change;
-    switch (change.kind) {
-      case 'created':
-        this.fire(path, KindBit.exists, EventType.created);
-        this.fireChildren(path);
-        break;
-      case 'dataChanged':
-        this.fire(path, KindBit.data | KindBit.exists, EventType.dataChanged);
-        break;
-      case 'deleted':
-        this.fire(path, ONE_SHOT, EventType.deleted);
-        this.fireChildren(path);
-        break;
-      case 'aclChanged':
-      case 'sequenceAdvanced':
-        return true;
-    }
-    if (this.recipients.size > 0) {
-      this.delivery = this.recipients.entries();
-    }
-    if (this.childRecipients.size > 0) {
-      this.childDelivery = this.childRecipients.entries();
-    }
+    const { path, kind } = change;
+    if (this.watches === 0 || kind === 'aclChanged' || kind === 'sequenceAdvanced') return true;
+    this.fire(path, FIRED_BY[kind], EventType[kind]);
+    if (kind !== 'dataChanged') this.fireChildren(path);
+    if (this.recipients.size > 0) this.delivery = this.recipients.entries();
+    if (this.childRecipients.size > 0) this.childDelivery = this.childRecipients.entries();
     return this.resumeDelivery(emit, shouldYield);
   }
 
@@ -278,21 +251,14 @@ export class WatchTable<W> {
     this.type = type;
     this.path = path;
     this.fireAt(path, oneShot, KindBit.persistent | KindBit.persistentRecursive, type, this.recipients);
-    if (this.recursiveWatches > 0) {
-      for (let end = path.length; end > 1;) {
-        end = path.lastIndexOf('/', end - 1);
-        const ancestor = end <= 0 ? '/' : path.slice(0, end);
-        this.fireAt(ancestor, 0, KindBit.persistentRecursive, type, this.recipients);
-        if (end <= 0) {
-          break;
-        }
-      }
+    for (let at = path; this.recursiveWatches > 0 && at !== '/';) {
+      at = parentOf(at);
+      this.fireAt(at, 0, KindBit.persistentRecursive, type, this.recipients);
     }
   }
 
   private fireChildren(path: string): void {
-    const slash = path.lastIndexOf('/');
-    this.parent = slash <= 0 ? '/' : path.slice(0, slash);
+    this.parent = parentOf(path);
     this.fireAt(this.parent, KindBit.child, KindBit.persistent, EventType.childrenChanged, this.childRecipients);
   }
 
@@ -351,16 +317,18 @@ export class WatchTable<W> {
   }
 }
 
+export function requestedValuesOf({ withData, withPreviousData }: Partial<Omit<WatchOptions, 'types'>> = {}): number {
+  return (withData === true ? RequestedValues.data : 0) | (withPreviousData === true ? RequestedValues.previousData : 0);
+}
+
 /** Merges a watch's options into `bits`. An empty or missing type mask selects all event types. */
 function withOptions(bits: number, kind: 'persistent' | 'persistentRecursive', options: WatchOptions | undefined): number {
   const shift = Shift[kind];
   const before = (bits >> shift) & OPTION_MASK;
   const isNew = (bits & KindBit[kind]) === 0;
-  const requestedValues =
-    (options?.withData === true ? RequestedValues.data : 0) | (options?.withPreviousData === true ? RequestedValues.previousData : 0);
   let types = ((options?.types ?? 0) >> 1) & ALL_TYPES;
   if (!isNew && types !== 0) types = (before & ALL_TYPES) === 0 ? 0 : types | (before & ALL_TYPES);
-  const after = types | (((before >> REQUESTED_VALUES_SHIFT) | requestedValues) << REQUESTED_VALUES_SHIFT);
+  const after = types | (((before >> REQUESTED_VALUES_SHIFT) | requestedValuesOf(options)) << REQUESTED_VALUES_SHIFT);
   return (bits & ~(OPTION_MASK << shift)) | (after << shift);
 }
 

@@ -44,9 +44,10 @@ export class StateImport {
     const { phase } = this.context.tree.imports;
     if (phase === this.phase) return;
     const { host, ledger, sessions, startup, tree, watchStreams } = this.context;
-    // An import produces no events. The tree ends the sessions that missed them, but does not know the Watch streams.
+    // An import produces no events. The tree ends the sessions that missed them, but does not know the Watch streams. Those that
+    // wait to start have missed nothing, and mirrors start again.
     if (phase === 'importing' || this.phase === 'importing' || this.phase === 'none')
-      watchStreams.endStarted(ErrorCode.COMPACTED, IMPORTED_WITHOUT_EVENTS);
+      watchStreams.end(ErrorCode.COMPACTED, IMPORTED_WITHOUT_EVENTS, ({ position, mirror }) => position >= 0 && mirror === null);
     this.phase = phase;
     if (phase !== 'none')
       host.log('info', PHASE_MESSAGES[phase], { zxid: tree.appliedZxid, znodes: tree.znodeCount, sessions: tree.sessionCount });

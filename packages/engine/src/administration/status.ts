@@ -53,7 +53,7 @@ export function startingStatus(options: EngineOptions, recovered: Recovered | nu
 
 export function memberStatus(context: Context, lifecycle: Lifecycle): EngineStatus {
   const { disk, eviction, pressure, raft, tree, watches, watchStreams } = context;
-  const clientBytes = watches.bytes + watchStreams.bytes + watchStreams.unreadBytes + context.requestMemory.bytes;
+  const clientBytes = watches.bytes + watchStreams.bytes + watchStreams.backlog.bytes + context.requestMemory.bytes;
   return {
     replica: context.replica,
     role: raft.role,

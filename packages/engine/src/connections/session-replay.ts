@@ -1,4 +1,4 @@
-import type { ReadCaller } from '@grove/tree';
+import { requestedValuesOf, type ReadCaller } from '@grove/tree';
 import { END_OF_ZXID, ErrorCode, OperationField, decodeWatchResponse } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import type { Context } from '../context';
@@ -263,7 +263,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 }
 
 function needsValues({ options }: WatchToSet): boolean {
-  return options?.withData === true || options?.withPreviousData === true;
+  return requestedValuesOf(options) !== 0;
 }
 
 /**

@@ -32,7 +32,7 @@ export class ClientEviction {
   /** Ends all client streams so that the clients reconnect to another replica. */
   endAll(message: string): void {
     this.context.sessions.endAll(message);
-    this.context.watchStreams.endAll(ErrorCode.CONNECTIONLOSS, message);
+    this.context.watchStreams.end(ErrorCode.CONNECTIONLOSS, message);
   }
 
   onSnapshotChunk(): void {
@@ -71,7 +71,7 @@ export class ClientEviction {
 
   private sendAway(message: string): void {
     this.context.sessions.endHosted(message, this.context.health.state !== 'failed');
-    this.context.watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
+    this.context.watchStreams.end(ErrorCode.CONNECTIONLOSS, message, ({ position, call }) => position >= 0 && call.allowReadOnly !== true);
   }
 
   /** Also fails the waiting sessions, and the waiting calls that are safe to repeat. */

@@ -6,16 +6,11 @@ import type { EncodedEventDetails } from '@grove/wire';
 /** `ordinal` is the position of the change within its zxid. It is absent for the events of one-shot watches. */
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails, ordinal?: number) => void;
 
-/** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
-export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
-  if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return;
-  if (kind === 'persistentRecursive') {
-    if (isWithin(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
-    return;
-  }
-  if (kind !== 'persistent') return;
-  if (change.path === watched) emit(eventOf(change), change.path, change.zxid);
-  if (change.kind !== 'dataChanged' && parentOf(change.path) === watched) emit(EventType.childrenChanged, watched, change.zxid);
+/** Returns the type of the event that a persistent watch receives for a change, following ZooKeeper's rules, or null. */
+export function eventTypeFor({ path, recursive }: { path: string; recursive: boolean }, change: ChangeRecord): EventTypeNumber | null {
+  if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return null;
+  if (recursive ? isWithin(change.path, path) : change.path === path) return eventOf(change);
+  return change.kind !== 'dataChanged' && parentOf(change.path) === path ? EventType.childrenChanged : null;
 }
 
 export function eventOf(change: ChangeRecord): EventTypeNumber {

@@ -73,8 +73,8 @@ export class SharedEvents {
   /** Returns the event for a reader that `mayReceive` it. Within one change, `type` determines `path`. */
   eventFor(reader: ReadCaller, type: EventTypeNumber, path: string, requestedValues: number): SharedEvent {
     const { tree, change } = this;
-    const visibility =
-      requestedValues === 0 ? 0 : valueVisibility(tree, reader, change, (this.laterAcls ??= laterAclsOf(tree, this.position, change)));
+    if (requestedValues !== 0 && this.laterAcls === undefined) this.laterAcls = laterAclsOf(tree, this.position, change);
+    const visibility = requestedValues === 0 ? 0 : valueVisibility(tree, reader, change, this.laterAcls ?? null);
     const key = (visibility << 16) | (requestedValues << 8) | type;
     let event = this.variants.get(key);
     if (event === undefined) {

@@ -45,9 +45,8 @@ export function eventDetails(
   return details;
 }
 
-/** Returns true if `eventDetails` would mark a requested value as absent. */
-export function lacksValues(tree: Tree, position: number, change: ChangeRecord, type: EventTypeNumber, requestedValues: number): boolean {
-  const details = eventDetails(tree, position, change, type, requestedValues);
+/** Returns true if a requested value is marked absent. */
+export function lacksValues(details: EncodedEventDetails | undefined): boolean {
   return details?.dataAbsent === true || details?.previousDataAbsent === true;
 }
 

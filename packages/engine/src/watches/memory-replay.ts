@@ -1,9 +1,10 @@
 import { WatchTable } from '@grove/tree';
 import type { ReadCaller, Tree } from '@grove/tree';
-import { ByteWriter, END_OF_ZXID, encodeCursor, writeWatchEvent } from '@grove/wire';
+import { END_OF_ZXID } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
-import { isVisible, mayReceive, visibleDetails } from './event-visibility';
+import { SharedEvents } from './encoded-events';
+import { mayReceive } from './event-visibility';
 import { EVENT_WORK, RECORD_WORK } from './replay-limits';
 import type { ReplayBudget } from './replay-limits';
 import type { WatchToSet } from './watch-requests';
@@ -38,24 +39,19 @@ export class MemoryReplay {
   /** Returns the next encoded events after a position that is in memory, and the position that they reach. */
   page(tree: Tree, reader: ReadCaller, after: ChangePosition, budget: ReplayBudget): { events: Uint8Array[]; position: ChangePosition } {
     const { history } = tree;
-    const writer = new ByteWriter();
     const events: Uint8Array[] = [];
     let bytes = 0;
     for (let at = history.positionAfter(after.zxid, after.ordinal); at < history.nextPosition; at += 1) {
       const change = history.at(at);
-      const { zxid, ordinal, kind } = change;
-      if (kind !== 'aclChanged' && kind !== 'sequenceAdvanced' && isVisible(tree, reader, change.path, kind === 'dataChanged')) {
-        this.table.onChange(change, (_watcher, type, path, requestedValues) => {
-          if (!mayReceive(tree, reader, change, type)) return;
-          const details = visibleDetails(tree, reader, at, change, type, requestedValues);
-          writeWatchEvent(writer, type, path, zxid, { ...details, cursor: encodeCursor(zxid, ordinal) });
-          bytes += writer.byteLength;
-          budget.spend(EVENT_WORK + readWork(0, writer.byteLength));
-          events.push(writer.take());
-        });
-      }
+      this.table.onChange(change, (_watcher, type, path, requestedValues) => {
+        if (!mayReceive(tree, reader, change, type)) return;
+        const event = new SharedEvents(tree, at, change).eventFor(reader, type, path, requestedValues).encoded(true);
+        bytes += event.length;
+        budget.spend(EVENT_WORK + readWork(0, event.length));
+        events.push(event);
+      });
       budget.spend(RECORD_WORK);
-      if (bytes >= PAGE_BYTES || budget.isSpent) return { events, position: { zxid, ordinal } };
+      if (bytes >= PAGE_BYTES || budget.isSpent) return { events, position: change };
     }
     return { events, position: { zxid: tree.appliedZxid, ordinal: END_OF_ZXID } };
   }

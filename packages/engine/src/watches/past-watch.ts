@@ -3,6 +3,7 @@ import type { ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, writeWatchEvent } from '@grove/wire';
 import { mayHaveChanged } from '../reads/past-read';
 import type { Emit } from './change-events';
+import { lacksValues } from './event-details';
 import type { ReplayBudget } from './replay-limits';
 import { isPersistent, rearm } from './watch-rearm';
 import type { WatchToSet } from './watch-requests';
@@ -24,7 +25,7 @@ export function missedSince(tree: Tree, reader: ReadCaller, watch: WatchToSet, z
   if (!mayHaveChanged(tree, zxid, scope)) return { events: writer.take(), isActive: true };
   let lost = 0;
   const emit: Emit = (type, path, eventZxid, details) => {
-    if (details?.dataAbsent === true || details?.previousDataAbsent === true || writer.byteLength > MISSED_BYTES_MAX) lost += 1;
+    if (lacksValues(details) || writer.byteLength > MISSED_BYTES_MAX) lost += 1;
     if (lost > 0) return;
     const event = writer.beginMessage(6);
     writeWatchEvent(writer, type, path, eventZxid, details);

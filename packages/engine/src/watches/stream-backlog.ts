@@ -8,9 +8,14 @@ const STALLED_MS = 2_000;
 /** The front end drops the unread responses of an ended stream after this grace period. */
 const END_GRACE_MS = 5_000;
 
+/** A stream is paused while its unread responses exceed this size. */
+const STREAM_BYTES_MAX = 1024 * 1024;
+const COUNTED_PER_MS = 100;
+
 /** Limits the total size of the unread responses of all Watch streams. */
 export class StreamBacklog {
   bytes = 0;
+  private countedMs = 0;
   /** For each sink with unread responses: its backlog at the last count, and when its client last made progress. */
   private readonly unread = new Map<WatchSink, { bytes: number; progressMs: number; dropMs: number }>();
 
@@ -21,7 +26,7 @@ export class StreamBacklog {
    * all their responses are served.
    */
   admits(sink: WatchSink): boolean {
-    return this.bytes < this.maxBytes / 2 || (this.bytes < this.maxBytes && !this.unread.has(sink));
+    return sink.backlogBytes() <= STREAM_BYTES_MAX && this.bytes < (this.unread.has(sink) ? this.maxBytes / 2 : this.maxBytes);
   }
 
   isStalled(sink: WatchSink, nowMs: number): boolean {
@@ -47,8 +52,10 @@ export class StreamBacklog {
     this.unread.delete(sink);
   }
 
-  /** Updates the total backlog by subtracting the bytes that clients have read since the last count. */
+  /** Updates the total backlog by subtracting the bytes that clients have read since the last count. Long counts are rarer. */
   recount(nowMs: number): void {
+    if (nowMs - this.countedMs < Math.floor(this.unread.size / COUNTED_PER_MS)) return;
+    this.countedMs = nowMs;
     for (const [sink, entry] of this.unread) {
       const bytes = nowMs >= entry.dropMs ? 0 : sink.backlogBytes();
       if (bytes < entry.bytes) entry.progressMs = nowMs;

@@ -255,7 +255,7 @@ test('a large state is sent in bounded turns, once, although the history is comp
     replica.do({ type: 'multi', parts: Array.from({ length: 10_000 }, (_, n) => create(`/r/${batch}-${n}`)) });
   const fast = new Client().connect(replica);
   replica.streams.flush(0);
-  expect(fast.map.size).toBe(10_000);
+  expect(fast.map.size).toBe(12_000);
   fast.disconnect();
 
   const replicas = [replica, replica.restarted(options)];

@@ -28,7 +28,7 @@ const PAGE_WORK = 20;
 const ZNODE_WORK = 2;
 const NO_BYTES = new Uint8Array(0);
 
-export type RecordAt = (position: number) => SharedEvents;
+type RecordAt = (position: number) => SharedEvents;
 
 /**
  * Chooses the responses of a Watch stream with `initialState`, which keep a client's map equal to the readable znodes of a subtree.
@@ -59,8 +59,8 @@ export class SubtreeMirror {
     private readonly tree: Tree,
     private readonly call: WatchCall,
     private readonly reader: ReadCaller,
-    /** The next history position to examine, and the last change examined. */
-    private readonly at: { position: number; zxid: number; ordinal: number },
+    /** The next history position to examine, and the last change examined. `skip` passes over unrelated changes. */
+    private readonly at: { position: number; zxid: number; ordinal: number; skip(): void },
   ) {
     this.levelMax = levelOf(call.path) + (call.recursive ? (call.maxDepth ?? 0) || Infinity : 0);
     this.principal = tree.callers.principalOf(reader);
@@ -174,6 +174,7 @@ export class SubtreeMirror {
       at.position += 1;
       at.zxid = change.zxid;
       at.ordinal = change.ordinal;
+      at.skip();
       // The end of a multi that spans responses is reported at once, so that a stream that is always behind still has consistent points.
       if (!this.wasConsistent && this.listings.length === 0 && at.zxid >= this.newestZxid && endsZxid()) break;
     }
@@ -305,7 +306,7 @@ export class SubtreeMirror {
     return (this.events ??= new ByteWriter(256));
   }
 
-  private covers(path: string): boolean {
+  covers(path: string): boolean {
     return isWithin(path, this.call.path) && (this.levelMax === Infinity || levelOf(path) <= this.levelMax);
   }
 

@@ -2,7 +2,7 @@ import { isWithin } from '@grove/wire';
 import { Tree, WatchTable } from '@grove/tree';
 import type { Outcome, WatchKind } from '@grove/tree';
 import { ErrorCode, decodeCursor, encodeCursor, encodeOperation, parentOf } from '@grove/wire';
-import { replay } from './change-events';
+import { eventTypeFor } from './change-events';
 import { rearm } from './watch-rearm';
 
 test.each([
@@ -21,18 +21,17 @@ test('parentOf returns the parent path', () => {
 });
 
 test.each([
-  ['persistent', '/p', 'created', '/p/n', ['4 /p']],
-  ['persistent', '/p', 'dataChanged', '/p/n', []],
-  ['persistent', '/p', 'deleted', '/p', ['2 /p']],
-  ['persistentRecursive', '/p', 'created', '/p/n', ['1 /p/n']],
-  ['persistentRecursive', '/p', 'dataChanged', '/p/n', ['3 /p/n']],
-  ['persistentRecursive', '/p', 'deleted', '/p', ['2 /p']],
-  ['persistentRecursive', '/p', 'aclChanged', '/p', []],
-  ['persistentRecursive', '/p', 'sequenceAdvanced', '/p', []],
+  ['persistent', '/p', 'created', '/p/n', 4],
+  ['persistent', '/p', 'dataChanged', '/p/n', null],
+  ['persistent', '/p', 'deleted', '/p', 2],
+  ['persistentRecursive', '/p', 'created', '/p/n', 1],
+  ['persistentRecursive', '/p', 'dataChanged', '/p/n', 3],
+  ['persistentRecursive', '/p', 'deleted', '/p', 2],
+  ['persistentRecursive', '/p', 'aclChanged', '/p', null],
+  ['persistentRecursive', '/p', 'sequenceAdvanced', '/p', null],
 ] as const)('a missed change for a %s watch on %s: %s %s', (kind, watched, change, path, expected) => {
-  const events: string[] = [];
-  replay(kind, watched, { zxid: 1, ordinal: 0, kind: change, path, acl: 0, parentAcl: 0 }, (type, at) => events.push(`${type} ${at}`));
-  expect(events).toEqual(expected);
+  const watch = { path: watched, recursive: kind === 'persistentRecursive' };
+  expect(eventTypeFor(watch, { zxid: 1, ordinal: 0, kind: change, path, acl: 0, parentAcl: 0 })).toBe(expected);
 });
 
 test('a cursor round-trips, and invalid bytes decode to null', () => {

@@ -2,11 +2,13 @@ import { Tree } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { ErrorCode, decodeWatchResponse, encodeCursor, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
+import type { WatchCall } from '../api';
 import { Authenticator } from '../authentication/authenticator';
 import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
 import { ReadBarrier } from '../reads/read-barrier';
 import { fakeContext } from '../testing/fake-context';
+import { WatchStream } from './watch-stream';
 import { WatchStreams } from './watch-streams';
 
 /** Size of the change history: enough for three changes with two-byte paths. */
@@ -28,12 +30,16 @@ interface Seen {
 class Watched {
   readonly tree: Tree;
   isFresh = true;
+  nowMs = 0;
   readonly streams: WatchStreams;
+  private isFlushRequested = false;
 
   constructor(historyMaxBytes = HISTORY_BYTES) {
     this.tree = new Tree({ maxDataBytes: 1024, maxMultiParts: 10, historyMaxBytes });
     const context = fakeContext({
-      options: { maxBacklogBytes: Infinity },
+      options: { maxBacklogBytes: Infinity, historyMaxBytes },
+      clock: { nowMs: () => this.nowMs, wallMs: () => this.nowMs },
+      requestFlush: () => (this.isFlushRequested = true),
       tree: this.tree,
       callers: new CallerIdentities(defaultEngineOptions),
       watchBudget: { admits: () => true },
@@ -67,11 +73,19 @@ class Watched {
     expect(outcome.code).toBe(0);
   }
 
-  /** Opens a recursive stream on the root. `backlogBytes` simulates unread responses. */
-  open(startCursor: Uint8Array): Seen {
+  /** Lets time pass, with a flush every 100 ms, and with the further flushes that are requested. */
+  run(durationMs: number): void {
+    for (const endMs = this.nowMs + durationMs; ; this.nowMs += 100) {
+      for (this.isFlushRequested = true; this.isFlushRequested; this.streams.flush(this.nowMs)) this.isFlushRequested = false;
+      if (this.nowMs >= endMs) return;
+    }
+  }
+
+  /** Opens a stream, by default a recursive one on the root. `backlogBytes` simulates unread responses. */
+  open(startCursor: Uint8Array, call: Partial<WatchCall> = {}): Seen {
     const seen: Seen = { paths: [], progress: [], endCode: null, backlogBytes: 0 };
     this.streams.open(
-      { path: '/', recursive: true, startCursor, types: [], minZxid: 0 },
+      { path: '/', recursive: true, startCursor, types: [], minZxid: 0, ...call },
       {
         send: (bytes) => {
           const response = decodeWatchResponse(bytes);
@@ -131,7 +145,7 @@ test('P7, S38, S40: a stalled reader uses no extra memory and gets COMPACTED onc
   }
   expect(seen).toMatchObject({ paths: ['/a'], endCode: null });
   seen.backlogBytes = 0;
-  watched.streams.flush(0);
+  watched.run(100);
   expect(seen).toMatchObject({ paths: ['/a'], endCode: ErrorCode.COMPACTED });
 });
 
@@ -165,10 +179,95 @@ describe('S39 resuming from any reported cursor delivers exactly the remaining e
     const watched = new Watched(4 * 1024 * 1024);
     const paths = Array.from({ length: 1_100 }, (_, n) => `/n${n}`);
     for (const path of paths) watched.apply(create(path));
-    const streams = Array.from({ length: 19 }, () => watched.open(encodeCursor(0, END_OF_ZXID)));
+    const streams = Array.from({ length: 40 }, () => watched.open(encodeCursor(0, END_OF_ZXID)));
     watched.streams.flush(0);
     const partial = streams.find((seen) => seen.paths.length > 0 && seen.paths.length < paths.length);
     if (partial === undefined) throw new Error('all went through in one turn');
     expectExact(watched, partial, paths);
   });
+});
+
+describe('among many streams', () => {
+  const NOW = new Uint8Array(0);
+  const set = (path: string): Operation => ({ type: 'setData', path, data: NOW, version: null });
+  const responsesOf = (streams: readonly Seen[]): number => streams.reduce((sum, { progress }) => sum + progress.length, 0);
+
+  /** Opens 2,000 streams of every kind, on the paths /other/N. */
+  function crowded(historyMaxBytes = 2 ** 24) {
+    const watched = new Watched(historyMaxBytes);
+    for (const path of ['/a', '/b', '/other']) watched.apply(create(path));
+    const others = Array.from({ length: 2_000 }, (_, n) =>
+      watched.open(NOW, { path: `/other/${n}`, recursive: n % 2 === 0, initialState: n % 4 > 1, bookmarkIntervalMs: 60_000 }),
+    );
+    watched.run(0);
+    return { watched, others };
+  }
+
+  afterEach(() => jest.restoreAllMocks());
+
+  test('a write is read once, and only the streams that it concerns are served, also after a burst', () => {
+    const { watched, others } = crowded();
+    const seen = watched.open(NOW, { path: '/b' });
+    watched.run(0);
+    const [served, read] = [jest.spyOn(WatchStream.prototype, 'serve'), jest.spyOn(watched.tree.history, 'at')];
+    for (let n = 0; n < 100; n += 1) {
+      watched.apply(set('/a'));
+      watched.run(0);
+    }
+    expect([served.mock.calls.length, read.mock.calls.length]).toEqual([0, 100]);
+    watched.apply(set('/b'));
+    for (let n = 0; n < 1_000; n += 1) watched.apply(set('/a'));
+    for (const operation of [set('/b'), create('/other/1')]) watched.apply(operation);
+    watched.streams.flush(0);
+    expect([seen.paths, others[1]?.paths]).toEqual([['/b', '/b'], ['/other/1']]);
+    expect([served.mock.calls.length, read.mock.calls.length]).toEqual([2, 100 + 1_003 + 3]);
+  });
+
+  test('an event does not wait for streams that resume from far behind', () => {
+    const watched = new Watched(2 ** 24);
+    for (let n = 0; n < 2_000; n += 1) watched.apply(create(`/${n}`));
+    const seen = watched.open(NOW, { path: '/new' });
+    const resumed = Array.from({ length: 200 }, () => watched.open(encodeCursor(0, END_OF_ZXID), { path: '/1999' }));
+    for (let turn = 0; turn < 6; turn += 1) watched.streams.flush(0);
+    watched.apply(create('/new'));
+    watched.streams.flush(0);
+    expect([seen.paths, resumed.at(-1)?.paths]).toEqual([['/new'], []]);
+    watched.run(0);
+    expect(resumed.map(({ paths }) => paths.join())).toEqual(resumed.map(() => '/1999'));
+  });
+
+  test('at most 1,000 bookmarks per second are sent beyond those requested', () => {
+    const { watched, others } = crowded();
+    watched.run(1_000);
+    const before = responsesOf(others);
+    for (let second = 0; second < 8; second += 1) {
+      watched.apply(set('/a'));
+      watched.run(1_000);
+    }
+    expect(responsesOf(others) - before).toBe(8_000);
+  });
+
+  test('P7: without a disk history, the last cursor of an idle stream stays in memory', () => {
+    const { watched, others } = crowded(34 * 100);
+    for (let second = 0; second < 6; second += 1) {
+      for (let n = 0; n < 30; n += 1) watched.apply(set('/a'));
+      watched.run(1_000);
+      expect(watched.open(others[0]?.progress.at(-1)?.cursor ?? NOW, { path: '/b' }).endCode).toBeNull();
+    }
+    expect(watched.tree.history.oldestPosition).toBeGreaterThan(80);
+  });
+});
+
+test('P7: an idle stream outlasts any number of unrelated changes, but not a change that was dropped unseen', () => {
+  const watched = new Watched();
+  const seen = watched.open(new Uint8Array(0), { path: '/z' });
+  for (const path of ['/a', '/b', '/c', '/d', '/e', '/z']) {
+    watched.run(0);
+    watched.apply(create(path));
+  }
+  watched.run(0);
+  expect(seen).toMatchObject({ paths: ['/z'], endCode: null });
+  watched.apply({ type: 'multi', parts: ['/z/a', '/f', '/g', '/h'].map(create) });
+  watched.run(0);
+  expect(seen).toMatchObject({ paths: ['/z'], endCode: ErrorCode.COMPACTED });
 });

@@ -1,5 +1,5 @@
 import { mayReceive, visibleDetails } from '@grove/engine/dist/watches/event-visibility';
-import { replay } from '@grove/engine/dist/watches/change-events';
+import { eventTypeFor } from '@grove/engine/dist/watches/change-events';
 import { SeededRandom } from '@grove/test-kit';
 import { RequestedValues, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
 import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
@@ -135,11 +135,10 @@ function liveEvents(
   for (const watch of watches) {
     const kind = watch.recursive ? 'persistentRecursive' : 'persistent';
     const requestedValues = (watch.withData ? RequestedValues.data : 0) | (watch.withPreviousData ? RequestedValues.previousData : 0);
+    const type = eventTypeFor(watch, change);
     if (watches.length > 1) table.add(kind, watch.path, null, watch);
-    else
-      replay(kind, watch.path, change, (type, path) =>
-        watch.types === 0 || watch.types & (1 << type) ? emit(type, path, requestedValues) : undefined,
-      );
+    else if (type !== null && (watch.types === 0 || watch.types & (1 << type)))
+      emit(type, watch.recursive ? change.path : watch.path, requestedValues);
   }
   table.onChange(change, (_watcher, type, path, requestedValues) => emit(type, path, requestedValues));
 }
