@@ -67,7 +67,7 @@ public final class Cache implements AutoCloseable {
 
     /**
      * Waits until the cache shows everything that its client has written, queued or read so far, and the writes of the previous holders of
-     * its locks. That can take a second if the last of these was outside the subtree. Throws the cache's {@link #error}, if it has one.
+     * its locks. Throws the cache's {@link #error}, if it has one.
      */
     public void sync() throws InterruptedException {
         if (stream.isCalledByConsumer()) {
@@ -85,7 +85,10 @@ public final class Cache implements AutoCloseable {
             } else if (stream.isClosed() || refusal != null) {
                 throw GroveException.of(stream.isClosed() ? Failure.CLOSED : refusal.failure);
             }
-            advanced.await(deadline.slice(Deadline.TICK), TimeUnit.NANOSECONDS);
+            if (!advanced.await(deadline.slice(Deadline.TICK), TimeUnit.NANOSECONDS)) {
+                // The zxid may belong to a change outside the subtree, which only the next bookmark would report.
+                stream.reopenIfBefore(wanted);
+            }
         }
     }
 

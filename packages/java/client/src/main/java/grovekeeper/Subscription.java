@@ -52,6 +52,9 @@ final class Subscription<Q extends Message, R extends Message> {
 
     private boolean isPaused;
     private int heartbeatMs;
+    /** The highest zxid that the client had seen when it opened the stream. */
+    private long openedZxid;
+
     /** The nanoseconds for which the next response has been awaited on an uncongested link. */
     private long silence;
 
@@ -96,6 +99,7 @@ final class Subscription<Q extends Message, R extends Message> {
                 throw GroveException.of(Failure.CLOSED);
             }
             heartbeatMs = streams.add(this);
+            openedZxid = core.requests.highestZxid.get();
             cursor = receivedCursor;
             message = request.after(cursor, heartbeatMs);
         } finally {
@@ -183,6 +187,18 @@ final class Subscription<Q extends Message, R extends Message> {
                 || System.nanoTime() - streams.heardAt > connection.pingInterval) {
             connection.ping();
         }
+    }
+
+    /** Opens the stream again after its last response, unless it was opened after the client had seen the zxid. */
+    void reopenIfBefore(long zxid) {
+        streams.locked(() -> {
+            if (rpc != null && !isPaused && openedZxid < zxid) {
+                Rpc<R> open = rpc;
+                rpc = null;
+                open.cancel();
+                reopen(0);
+            }
+        });
     }
 
     /** Drops the unread responses, which the cluster sends again on demand. */
