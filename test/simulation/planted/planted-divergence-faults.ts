@@ -12,7 +12,7 @@ import type { Context } from '@grove/engine/dist/context';
 const noop = (): void => {};
 
 export function skipBackgroundVerification(): void {
-  MemoryScrubber.prototype.poll = () => false;
+  MemoryScrubber.prototype.poll = noop;
 }
 
 export function skipSnapshotVerification(): void {
