@@ -84,8 +84,11 @@ export type PeerStatus = 'counts' | 'copy' | 'other' | 'unreached' | 'forgotten'
 export interface PeerTransport {
   /** Connects to exactly these peers and drops all other connections. `address` is host:port and is resolved on every dial. */
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void;
-  /** Queues a message, or drops it if there is no connection. Neither the caller nor the transport may modify `bytes` afterwards. */
-  send(to: ReplicaId, channel: PeerChannel, bytes: Uint8Array): void;
+  /**
+   * Queues a message, or drops it if there is no connection. Neither the caller nor the transport may modify `bytes` afterwards. If
+   * `isFollowed`, the message may wait until the end of the current callback, to share a packet with the next one.
+   */
+  send(to: ReplicaId, channel: PeerChannel, bytes: Uint8Array, isFollowed?: boolean): void;
   /** Retries the connection immediately. */
   redial(to: ReplicaId): void;
   /**

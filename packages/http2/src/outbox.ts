@@ -72,6 +72,7 @@ export class Outbox {
     } finally {
       this.isScheduled = isScheduled;
     }
+    if (this.pieces.length > 1 && this.bytes <= POOLED_BYTES_MAX) this.pieces = [Buffer.concat(this.pieces, this.bytes)];
     const { pieces, written } = this;
     const piece = pieces[0];
     if (piece === undefined || pieces.length > 1 || this.unconfirmed > 0 || this.isClosed) return this.flush();

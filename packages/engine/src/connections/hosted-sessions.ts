@@ -113,15 +113,14 @@ export class HostedSessions {
     }
   }
 
-  /** Reports this replica's active sessions to the leader. */
-  report(): void {
+  /** Reports this replica's active sessions to the leader. `isFollowed` is true if a heartbeat reply is sent next. */
+  report(isFollowed = false): void {
     const leader = this.context.leader.id;
     this.keepalives.poll(this.context.attaches.takeWasBacklogged());
     if (leader === null || (leader === this.context.replica && this.leadership === null)) return;
     const report = this.context.reports.take(this.context.nowMs());
-    const { reporter, reports } = this.context;
-    if (leader !== this.context.replica) reporter.send(leader, report);
-    else this.leadership?.takeReport(leader, report, (refused) => reports.onConfirmed(report.round, refused, reporter.acknowledgedIndex));
+    if (leader !== this.context.replica) this.context.reporter.send(leader, report, isFollowed);
+    else this.leadership?.takeReport(leader, report, false);
   }
 
   /** Disconnects clients that do not read their responses or whose login has expired. */

@@ -210,12 +210,13 @@ export class Consensus {
     // A commit notice is sent for every write, so it carries no digests.
     const beats = message.type === 'heartbeatReply' || (message.type === 'heartbeat' && message.round !== 0);
     if (beats) this.context.busy.onSent(to, message);
+    if (beats) this.context.sessions.leadership?.replyWithHeartbeat(to);
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.context.clock.wallMs()) : 0;
     const provenance = message.type === 'snapshotChunk' ? this.context.snapshots.provenanceOf(message.meta.index) : undefined;
     const progress = beats ? this.progressFor(to, message) : undefined;
     const { channel, bytes } = encodeRaftMessage(
       message,
-      beats ? this.context.digestSampler.report() : undefined,
+      beats ? this.context.digestSampler.reportFor(to) : undefined,
       wallMs,
       provenance,
       progress,
@@ -244,38 +245,38 @@ export class Consensus {
     if (message.blocks.length > 0) this.context.notices.carriedBy(to, message);
   }
 
-  /** Sets the timer for Raft's next deadline. */
+  /** Sets the replica's timer, for the next deadline of Raft or of the periodic tasks. */
   schedule(): void {
     if (this.stopped) return;
-    const dueMs = this.context.raft.nextDeadlineMs;
-    if (dueMs === this.timerDueMs && this.timer !== null) return;
+    const dueMs = Math.min(this.context.raft.nextDeadlineMs, this.context.periodicTasks.deadlineMs);
     if (this.timer !== null) {
       // If the deadline moved later, keep the current timer; it fires early and is then rescheduled. That is cheaper than resetting the
       // timer for every message.
       if (dueMs >= this.timerDueMs) return;
       this.context.clock.clearTimer(this.timer);
-      this.timer = null;
     }
-    if (dueMs === Infinity) return;
     this.timerDueMs = dueMs;
     this.timer = this.context.clock.setTimer(Math.max(0, dueMs - this.context.nowMs()), () => {
-      this.timer = null;
-      const lateMs = this.context.nowMs() - this.timerDueMs;
+      // The timer is set again only after the tick, which has several steps.
+      this.timerDueMs = -Infinity;
       // After the event loop was blocked, read the sockets before checking timeouts. Otherwise a pause of this process would look like a
       // failure of its peers.
-      if (lateMs > LATE_TIMER_MS) {
-        this.context.clock.defer(() => {
-          this.tick();
-        });
-      } else {
-        this.tick();
-      }
+      if (this.context.nowMs() - dueMs > LATE_TIMER_MS) this.context.clock.defer(() => this.tick(true));
+      else this.tick(false);
     });
   }
 
-  private tick(): void {
-    if (this.context.nowMs() >= this.context.raft.nextDeadlineMs) this.step({ type: 'tick' });
-    else this.schedule();
+  private tick(late: boolean): void {
+    if (this.stopped) return;
+    const { periodicTasks, raft } = this.context;
+    const stepIfDue = (): void => {
+      if (this.context.nowMs() >= raft.nextDeadlineMs) this.step({ type: 'tick' });
+    };
+    // Raft recognizes a pause by the first input after it.
+    if (late) stepIfDue();
+    periodicTasks.run(raft.role === 'leader', late, stepIfDue);
+    this.timer = null;
+    this.schedule();
   }
 }
 

@@ -23,6 +23,7 @@ export class DigestSampler {
   private newestRequestedAtMs = -Infinity;
   /** On the leader, the zxids to sample next. */
   private readonly queue = new Set<number>();
+  private readonly informed = new Set<ReplicaId>();
 
   constructor(private readonly context: Context) {}
 
@@ -45,7 +46,10 @@ export class DigestSampler {
     };
   }
 
-  report(): DigestReport {
+  /** Returns the digests for a heartbeat or its reply, unless the peer has been sent them since they last changed or were polled. */
+  reportFor(peer: ReplicaId): DigestReport | undefined {
+    if (this.informed.has(peer)) return undefined;
+    this.informed.add(peer);
     return { ...this.context.digestGuard.report(), samples: this.samples() };
   }
 
@@ -71,6 +75,7 @@ export class DigestSampler {
 
   /** Must be called several times per second, and after `wantedZxid` is set. */
   poll(): void {
+    this.informed.clear();
     this.context.digestGuard.refresh();
     if (this.isLeader) this.requestSample();
     this.answer();
@@ -121,6 +126,7 @@ export class DigestSampler {
     const zxid = this.requestedZxid;
     const digest = this.context.digestGuard.digestAt(zxid);
     if (digest === undefined) return;
+    if (zxid !== this.answeredZxid) this.informed.clear();
     this.answeredZxid = zxid;
     if (this.agreed?.zxid !== zxid) this.count({ zxid, digest });
   }
@@ -132,6 +138,7 @@ export class DigestSampler {
   }
 
   private agree(agreed: DigestCheckpoint): void {
+    if (this.isLeader) this.informed.clear();
     this.agreed = agreed;
     this.context.digestGuard.compare(agreed);
   }

@@ -186,6 +186,8 @@ test.each([
   testCluster.clock.until(() => writer.sessionId > 0);
   write(writer, '/before-');
   testCluster.clock.run(1_000);
+  // A replica that is corrupted at a zxid on which both have agreed finds its own fault, so there would be no tie.
+  writer.do(create('/not-compared'));
   corrupt(wrong);
   write(writer, '/n-');
   testCluster.clock.run(1_000);
@@ -241,6 +243,7 @@ test.each([
     digest: '',
     agreedZxid: digestZxid,
     agreedDigest: 'another',
+    samples: { zxid: 0, digest: '', agreedZxid: 0, agreedDigest: '', wantedZxid: 0, source: 0, changeCount: 0, agreedChangeCount: 0 },
   });
   follower.engine.onPeerMessage(isLeader ? leader.id : 9, 'control', heartbeat, '');
   expect(follower.engine.status().diverged).toBe(isLeader);

@@ -8,7 +8,7 @@ export interface BarrierWaiter {
   isGone?(): boolean;
   /** If true, `linearizable` notifies the waiter as soon as a quorum has confirmed the leader, without waiting for the state. */
   readonly needsNoState?: boolean;
-  /** If true, the waiter causes no heartbeat round, and waits for the next regular one. */
+  /** If true, the waiter causes no heartbeat round, and waits for the next regular one, which `flush` precedes. */
   readonly canWait?: boolean;
 }
 
@@ -33,7 +33,7 @@ export class ReadBarrier {
   /** Notifies the waiter once this replica has applied every write that any replica acknowledged before this call. */
   linearizable(waiter: BarrierWaiter): void {
     this.queued.push(waiter);
-    this.context.requestFlush();
+    if (waiter.canWait !== true) this.context.requestFlush();
   }
 
   /** Notifies the waiter once `zxid` is applied here, synchronously if it already is. */
@@ -70,8 +70,8 @@ export class ReadBarrier {
     if (waiters === undefined) return;
     this.inFlight.delete(token);
     if (index === null) {
-      // Requeue the readers without retrying now, because without a leader the request would fail again. `retry` runs on the next leader
-      // change or periodic timer.
+      // Requeue the readers without retrying now, because without a leader the request would fail again. They are retried at the next
+      // leader change or periodic round.
       for (const waiter of waiters) this.queued.push(waiter);
       return;
     }

@@ -28,11 +28,9 @@ export class LiveReplica {
     this.connectPeers();
     context.recorder?.start();
     context.writes.findEpoch();
-    context.periodicTasks.timer.start();
     context.purge.check();
     // Apply the entries known to be committed right away, so that they are readable even without a quorum.
     context.defer(() => context.step({ type: 'tick' }));
-    context.snapshotPace.start();
   }
 
   /** Sends everything that accumulated during this tick, in one batch per destination. */
@@ -232,7 +230,6 @@ export class LiveReplica {
     context.snapshotSchedule.stop();
     context.recorder?.stop();
     context.consensus.stop();
-    context.periodicTasks.timer.stop();
   }
 
   /** Closes the log after pending writes finish and the tail marker (a separate record of where the log ends) is updated. */

@@ -2,7 +2,6 @@ import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import { encodeAppend } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
-import { isCommitNotice } from '../consensus/commit-notices';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '../consensus/peer-codec';
 import type { DigestReport } from '../consensus/peer-codec';
 import type { Context } from '../context';
@@ -115,22 +114,28 @@ export class PeerInbox {
 
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
-    const { progress, raft } = this.context;
+    const { health, periodicTasks, progress, raft } = this.context;
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.context.voterClocks.record(from, decoded.message, decoded.wallMs);
-      const { type } = decoded.message;
       // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
-      const hasDigests = type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message));
-      if (hasDigests && this.isMember(from, incarnation)) this.onDigests(from, decoded.digests);
+      if (decoded.digests.samples !== undefined && this.isMember(from, incarnation)) this.onDigests(from, decoded.digests);
       if (decoded.progress !== undefined && (from === raft.leader || this.isMember(from, incarnation)))
         progress.onReported(from, decoded.progress);
       const { message } = decoded;
-      this.deliver(from, message);
-      if (message.type === 'heartbeat' && message.round !== 0 && from === raft.leader && message.term === raft.term)
-        this.context.health.onHeartbeat(decoded.progress, this.context.nowMs());
+      const deliver = (): void => {
+        this.deliver(from, message);
+        if (this.isLeaderHeartbeat(from, message)) health.onHeartbeat(decoded.progress, this.context.nowMs());
+      };
+      if (!this.isLeaderHeartbeat(from, message)) deliver();
+      else periodicTasks.run(true, this.context.nowMs() > periodicTasks.deadlineMs, deliver);
     } else this.onControl(from, decoded.message, incarnation);
+  }
+
+  private isLeaderHeartbeat(from: ReplicaId, message: Message): boolean {
+    const { raft } = this.context;
+    return message.type === 'heartbeat' && message.round !== 0 && from === raft.leader && message.term === raft.term;
   }
 
   private takeAppend(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
@@ -193,9 +198,9 @@ export class PeerInbox {
         this.context.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.recordReport(from, message.shortage);
-        this.context.sessions.leadership?.takeReport(from, message, (refusedIds) =>
-          this.context.reporter.reply(from, message.round, refusedIds),
-        );
+        const isWitness =
+          message.term === raft.term && raft.config.members.some((one) => one.id === from && one.incarnation === incarnation);
+        this.context.sessions.leadership?.takeReport(from, message, isWitness && raft.isQuorumWith([from]));
         return;
       }
       case 'sessionReportReply':

@@ -1,3 +1,4 @@
+import { Tree } from '@grove/tree';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -9,13 +10,35 @@ function idleCluster(options = {}) {
   return { cluster, leader: cluster.leader?.id ?? 0 };
 }
 
-test('three idle replicas send at most 50 messages and set fewer than 35 timers per second', () => {
+test.each([0, 3])('three idle replicas with %i sessions exchange 40 packets and set fewer than 20 timers per second', (sessions) => {
   const { cluster } = idleCluster();
+  for (let id = 1; id <= sessions; id += 1) new TestClient(cluster).open(id, 30_000).do(create(`/${id}`));
+  cluster.clock.run(5_000);
   const messages = jest.spyOn(cluster, 'send');
   const events = jest.spyOn(cluster.clock, 'after');
+  const packets = new Set<string>();
+  messages.mockImplementation((from, to, ...rest) => {
+    packets.add(`${from} ${to} ${cluster.clock.nowMs}`);
+    TestCluster.prototype.send.call(cluster, from, to, ...rest);
+  });
   cluster.clock.run(10_000);
-  expect(messages.mock.calls.length).toBeLessThanOrEqual(500);
-  expect(events.mock.calls.length - messages.mock.calls.length).toBeLessThan(350);
+  expect(packets.size).toBe(400);
+  expect(events.mock.calls.length - messages.mock.calls.length).toBeLessThan(200);
+});
+
+test.each([
+  [100, 60],
+  [5_000, 9],
+])('an idle replica with %i znodes verifies them about %i times per minute', (znodes, passes) => {
+  const { cluster, leader } = idleCluster();
+  const client = new TestClient(cluster).open(leader, 30_000);
+  for (let n = 0; n < znodes; n += 1) client.do(create(`/${n}`));
+  cluster.clock.run(10_000);
+  const verify = jest.spyOn(Tree.prototype, 'verify');
+  cluster.clock.run(60_000);
+  const completed = verify.mock.results.filter(({ value }) => value === true).length;
+  verify.mockRestore();
+  expect(Math.abs(completed / 3 - passes)).toBeLessThan(2);
 });
 
 describe.each([0, 70, 140, 210, 280, 350, 420])('%i ms into the sleep of an idle cluster', (offsetMs) => {

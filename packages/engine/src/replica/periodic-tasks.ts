@@ -2,8 +2,11 @@ import { PressureFlag, isMigrating } from '@grove/wire';
 import type { Context } from '../context';
 import { promotion } from '../membership/configuration-rules';
 import { RENEWAL_MS } from '../reads/lease';
-import { INTERVAL_MS, PeriodicTimer } from './periodic-timer';
 
+/** The interval between rounds. It is also the default interval of heartbeats. */
+const INTERVAL_MS = 100;
+/** How much longer a round waits for a heartbeat while heartbeats are arriving. Until then, no timer needs to wake the replica. */
+const HEARTBEAT_WAIT_MS = 220;
 /** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 5;
 /** If rounds keep running late, the commit watchdog runs in every second one. A leader that keeps pausing must be replaced too. */
@@ -14,22 +17,27 @@ const HANDOVER_EVERY_MS = 10_000;
 const WARN_EVERY_MS = 10_000;
 /** Clients do not notice one stalled disk, so a stall of this length is logged. */
 const DISK_STALL_MS = 2_500;
-/** Number of timer intervals between cleanups, such as dropping abandoned reads. */
+/** Number of rounds between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 10;
-/** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
+/** A replica stays active for this many rounds after an event, which covers the grace periods and notices that follow from it. */
 const ACTIVE_ROUNDS = 12;
-/** The most timer intervals that an idle replica sleeps. A sleep is also limited to an election timeout, so that the lease is renewed in time. */
+/** An idle replica works in one of this many rounds, but at least once per election timeout, so that the lease is renewed in time. */
 const IDLE_ROUNDS_MAX = 5;
 
 /**
- * Runs the periodic tasks. Housekeeping runs every 100 ms while the replica is active, and about twice per second while it is idle, so a
- * missed event delays a task but never omits it. The tasks that serve clients keep their own pace for as long as there are clients.
+ * Runs the periodic tasks, together with the heartbeats, because waking up costs more than the work. Housekeeping runs every 100 ms while
+ * the replica is active, and about twice per second while it is idle, so a missed event delays a task but never omits it. The tasks that
+ * serve clients run in every round for as long as there are clients.
  */
 export class PeriodicTasks {
-  readonly timer = new PeriodicTimer(this.context.clock, (round, late) => this.runRound(round, late));
+  private dueMs = this.context.nowMs() + INTERVAL_MS;
+  /** When `run` must be called if no heartbeat is sent or received first. */
+  deadlineMs = this.dueMs;
+  private round = 0;
+  private hasCalls = false;
   private readonly idleRounds = Math.max(1, Math.min(IDLE_ROUNDS_MAX, Math.floor(this.context.options.electionTimeoutMsMax / INTERVAL_MS)));
   private readonly isPreferred = this.context.options.preferredLeaders.includes(this.context.replica);
-  /** The number of timer intervals until this replica is idle. */
+  /** The number of rounds until this replica is idle. */
   private activeRounds = ACTIVE_ROUNDS;
   private readonly dueRound = { housekeeping: 0, cleanup: ROUNDS_PER_CLEANUP };
   private lateRounds = 0;
@@ -44,33 +52,44 @@ export class PeriodicTasks {
   /** Must be called if the log, the leader or the membership may change. */
   activate(): void {
     this.activeRounds = ACTIVE_ROUNDS;
-    this.timer.wake();
   }
 
   /** Must be called for a request that has no session. */
   onCall(): void {
-    this.timer.wake();
+    this.hasCalls = true;
   }
 
-  /** Returns the number of timer intervals until the next round. */
-  private runRound(round: number, late: boolean): number {
+  /**
+   * Calls `exchange`, which sends or answers a heartbeat if `isHeartbeat`, and runs a round if one is nearly due. The session report comes
+   * first, so that it shares the exchange. The other tasks do not delay it. `late` is true if the event loop was blocked.
+   */
+  run(isHeartbeat: boolean, late: boolean, exchange: () => void): void {
     const { context } = this;
     const nowMs = context.nowMs();
-    this.serveClients(nowMs, late);
-    const isScrubbing = !context.divergence.isDiverged && context.scrubber.poll(nowMs);
-    if (this.activeRounds > 0 || round >= this.dueRound.housekeeping) {
-      this.dueRound.housekeeping = round + this.idleRounds;
-      this.runHousekeeping(round, nowMs, late);
-      if (context.tree.compact() || this.isUnsettled()) this.activeRounds = ACTIVE_ROUNDS;
-    }
-    if (this.activeRounds > 0) {
-      this.activeRounds -= 1;
-      context.host.onActive?.();
-      return 1;
-    }
+    const isDue = nowMs >= (isHeartbeat ? this.dueMs - INTERVAL_MS / 2 : this.deadlineMs);
+    if (isDue) this.dueMs = Math.max(this.dueMs, nowMs) + INTERVAL_MS;
+    const mayWait = isHeartbeat && context.health.state === 'healthy' && context.options.heartbeatIntervalMs <= INTERVAL_MS;
+    if (isDue || mayWait) this.deadlineMs = this.dueMs + (mayWait ? HEARTBEAT_WAIT_MS : 0);
+    if (!isDue) return exchange();
+    this.round += 1;
+    context.runningClock.nowMs();
+    const keepsHouse = this.activeRounds > 0 || this.round >= this.dueRound.housekeeping;
     // A session expires only after a report from its replica, and a gap in the reports disqualifies a preferred leader.
-    const isNeeded = isScrubbing || context.watchStreams.size > 0 || context.tree.sessionCount > 0 || this.isPreferred;
-    return isNeeded ? 1 : this.dueRound.housekeeping - round;
+    const serves = keepsHouse || this.hasCalls || context.watchStreams.size > 0 || context.tree.sessionCount > 0 || this.isPreferred;
+    this.hasCalls = false;
+    if (serves) context.sessions.report(isHeartbeat);
+    context.barrier.flush();
+    exchange();
+    if (context.isStopped) return;
+    if (serves) this.serveClients(nowMs, late);
+    if (!context.divergence.isDiverged) context.scrubber.poll(nowMs);
+    if (!keepsHouse) return;
+    this.dueRound.housekeeping = this.round + this.idleRounds;
+    this.runHousekeeping(nowMs, late);
+    if (context.tree.compact() || this.isUnsettled()) this.activate();
+    if (this.activeRounds === 0) return;
+    this.activeRounds -= 1;
+    context.host.onActive?.();
   }
 
   /** Returns true while this replica waits for something that housekeeping must retry, continue or time out. */
@@ -89,9 +108,7 @@ export class PeriodicTasks {
 
   private serveClients(nowMs: number, late: boolean): void {
     const { context } = this;
-    context.sessions.report();
     context.eviction.check(nowMs);
-    context.barrier.retry();
     context.unary.sweep(nowMs);
     // A unary read or a rejected call is answered at once, so no flush follows that would report it.
     context.traffic.report(nowMs);
@@ -103,19 +120,22 @@ export class PeriodicTasks {
     context.sessions.leadership?.poll(this.lateRounds % LATE_ROUNDS_MAX === 0);
   }
 
-  private runHousekeeping(round: number, nowMs: number, late: boolean): void {
+  private runHousekeeping(nowMs: number, late: boolean): void {
     const { context } = this;
     context.logStore.noteCommitted(context.apply.appliedIndex);
     context.forwarder.checkStalled(nowMs, context.leader.id !== null && context.raft.role !== 'leader');
     this.settleRepair();
     // Record whether this replica is the only voter. Skip this if the log is damaged, because its configuration may be outdated.
     if (!this.damaged) context.logStore.noteSoleVoter(context.raft.isSoleVoter);
-    if (round >= this.dueRound.cleanup) {
+    const cleansUp = this.round >= this.dueRound.cleanup;
+    if (cleansUp) {
       this.dueRound.cleanup += ROUNDS_PER_CLEANUP;
       context.logStore.writeCommittedIfIdle();
       context.barrier.dropAbandoned();
       context.sessions.endUnread();
       context.fairness.dropUnused();
+      context.snapshotSchedule.checkSpace();
+      context.snapshotPace.reclaim();
       if (context.leader.isReadyLeader) this.noteAcknowledged();
       if (context.leader.id !== null) this.warnOfIgnoredPreferences();
     }
@@ -126,7 +146,7 @@ export class PeriodicTasks {
     context.disk.poll(nowMs);
     if (!late) this.warnOfStalledDisk(nowMs);
     if (!context.divergence.isDiverged) this.checkIntegrity();
-    context.memory.poll();
+    if (cleansUp || this.activeRounds > 0) context.memory.poll();
     context.pressure.poll();
     if (context.leader.isReadyLeader) this.runLeaderTasks(nowMs);
     // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.

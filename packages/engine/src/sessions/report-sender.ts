@@ -11,7 +11,7 @@ export class ReportSender {
 
   constructor(private readonly context: Context) {}
 
-  send(leader: ReplicaId, report: SessionReport): void {
+  send(leader: ReplicaId, report: SessionReport, isFollowed: boolean): void {
     const { commits, disk, divergence, options, pressure, raft, transport, values } = this.context;
     const isHealthy = raft.canVote && raft.diskWaitingMs < options.persistStallMs && !disk.isReached && !divergence.isDiverged;
     const message = encodeControl({
@@ -25,7 +25,7 @@ export class ReportSender {
       leaderPriority: isHealthy && !this.isRetiring ? leaderPriorityOf(options.replica, options.preferredLeaders) : 0,
       connectedMembers: this.connectedMembers(),
     });
-    transport.send(leader, 'control', message);
+    transport.send(leader, 'control', message, isFollowed);
   }
 
   /** Returns 0 if the transport does not know the state of its connections. */
@@ -38,16 +38,17 @@ export class ReportSender {
   }
 
   /** Leader only: the index that covers every write that a replica may have acknowledged. */
-  get acknowledgedIndex(): number {
+  private get acknowledgedIndex(): number {
     return Math.max(this.context.raft.possibleCommitIndex, this.context.progress.peerCommitIndex);
   }
 
   /** Leader only: confirms the sessions of a report, except `refusedSessionIds`. */
-  reply(to: ReplicaId, round: number, refusedSessionIds: readonly number[]): void {
-    const { pressure, raft, transport, values } = this.context;
+  reply(to: ReplicaId, round: number, refusedSessionIds: readonly number[], isFollowed = false): void {
+    const { pressure, raft, replica, reports, transport, values } = this.context;
+    if (to === replica) return reports.onConfirmed(round, refusedSessionIds, this.acknowledgedIndex);
     const { flags, shortReplicas } = pressure.decide();
     const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, shortage: flags, shortReplicas };
-    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index: this.acknowledgedIndex }));
+    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index: this.acknowledgedIndex }), isFollowed);
   }
 
   /** Announces that a watch needs znode values. A follower notifies the leader, and the leader notifies all voters. */

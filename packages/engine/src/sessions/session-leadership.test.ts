@@ -90,6 +90,25 @@ const leaderChanges: Record<string, (cluster: TestCluster, leader: number) => vo
   },
 };
 
+test.each([
+  ['one follower of five voters', 5, false],
+  ['one follower of three voters', 3, true],
+])('P12 a leader that reaches only %s confirms its sessions only if the two are a quorum', (_name, replicas, isConfirmed) => {
+  // The leader does not step down during the whole test.
+  const cluster = new TestCluster(replicas, { electionTimeoutMsMin: 9_000, electionTimeoutMsMax: 9_000, heartbeatIntervalMs: 100 });
+  cluster.start();
+  cluster.untilReady();
+  const leader = leaderOf(cluster);
+  const follower = (leader % replicas) + 1;
+  const client = holder(cluster, follower, '/lock');
+  for (const { id } of cluster.replicas) if (id !== leader && id !== follower) cluster.partition(leader, id);
+  for (let ping = 0; ping < 10; ping += 1) {
+    client.ping();
+    cluster.clock.run(200);
+  }
+  expect(client.confirmedMsAgo <= 200).toBe(isConfirmed);
+});
+
 describe('repeated elections', () => {
   test.each(Object.entries(leaderChanges))(
     'a dead session expires, and a live one stays, if every leader %s within a second',

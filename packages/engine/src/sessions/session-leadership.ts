@@ -29,6 +29,7 @@ export class SessionLeadership {
   /** All reports that were sent to this leader before this time have been read, as far as it can tell. */
   private readUpToMs: number;
   private hasEnded = false;
+  private readonly heldReplies = new Map<ReplicaId, (isFollowed: boolean) => void>();
 
   constructor(
     private readonly context: Context,
@@ -67,18 +68,30 @@ export class SessionLeadership {
   }
 
   /**
-   * Records the sessions that a replica reports as active, and calls `reply` with those that are not confirmed. The replica dates a
-   * confirmation to its report, so `reply` waits until a quorum has answered a heartbeat round that began after the report arrived. Any
-   * later leader is then elected after that date, and cannot expire the session sooner than one timeout after it.
+   * Records the sessions that a replica reports as active, and replies with those that are not confirmed. The replica dates a confirmation
+   * to its report, so the reply needs a quorum that was still in this term at that date. Any later leader is then elected after that date,
+   * and cannot expire the session sooner than one timeout after it. `hasQuorum` is true if the sender and this leader are such a quorum.
+   * Otherwise, the reply waits for a heartbeat round that began after the report arrived.
    */
-  takeReport(from: ReplicaId, { sessionIds, canWait = false }: SessionReport, reply: (refusedIds: readonly number[]) => void): void {
+  takeReport(from: ReplicaId, { round, sessionIds, canWait = false }: SessionReport, hasQuorum: boolean): void {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
     const nowMs = this.context.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
-    const { tree } = this.context;
+    const { options, reporter, tree } = this.context;
     const refusedIds = sessionIds.filter((id) => isClosing(tree, id) || !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
-    this.afterQuorumRound(() => reply(refusedIds), canWait && this.context.options.heartbeatIntervalMs <= ROUND_WAIT_MS_MAX);
+    const reply = (isFollowed = false): void => reporter.reply(from, round, refusedIds, isFollowed);
+    const waits = canWait && options.heartbeatIntervalMs <= ROUND_WAIT_MS_MAX;
+    this.replyWithHeartbeat(from);
+    if (!hasQuorum) this.afterQuorumRound(reply, waits);
+    else if (waits) this.heldReplies.set(from, reply);
+    else reply();
+  }
+
+  /** Sends the reply that waits for the next heartbeat to this follower. */
+  replyWithHeartbeat(to: ReplicaId): void {
+    this.heldReplies.get(to)?.(true);
+    this.heldReplies.delete(to);
   }
 
   private afterQuorumRound(callback: () => void, canWait: boolean): void {

@@ -16,7 +16,6 @@ const LOG_SHARE_WHEN_CLOSE = 1 / 8;
 const LEFT_SHARE_MIN = 1 / 4;
 /** After a snapshot, disk space is reclaimed on this many consecutive polls, because obsolete data is deleted incrementally. */
 const RECLAIM_POLLS = 10;
-const POLL_INTERVAL_MS = 1000;
 
 /**
  * Adapts the snapshot and log retention settings to the free disk space, and reclaims space after a snapshot if the disk is nearly full.
@@ -61,16 +60,8 @@ export class SnapshotPace {
     return Math.min(logKeepEntries, Math.floor((entries * bytesMax) / Math.max(1, byteLength)));
   }
 
-  start(): void {
-    this.context.clock.setTimer(POLL_INTERVAL_MS, () => {
-      if (this.context.isStopped) return;
-      this.reclaim();
-      this.start();
-    });
-  }
-
-  /** Asks the stores to release the space of deleted data after a snapshot, if the disk is nearly full. */
-  private reclaim(): void {
+  /** Asks the stores to release the space of deleted data after a snapshot, if the disk is nearly full. Call it once per second. */
+  reclaim(): void {
     const { disk, ports, snapshots } = this.context;
     if (this.wasTaking && !snapshots.isTaking && disk.isReached) this.reclaimsLeft = RECLAIM_POLLS;
     this.wasTaking = snapshots.isTaking;

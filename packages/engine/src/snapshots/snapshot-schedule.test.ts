@@ -21,7 +21,6 @@ class Scheduled {
   readonly takenAt: number[] = [];
   readonly levels: number[] = [];
   kept = 3;
-  private readonly timers: (() => void)[] = [];
   readonly schedule: SnapshotSchedule;
 
   constructor(featureLevel = 1) {
@@ -39,7 +38,7 @@ class Scheduled {
       },
     };
     Object.defineProperty(snapshots, 'newest', { get: () => newest });
-    const clock: Partial<Clock> = { nowMs: () => this.nowMs, setTimer: (_delayMs, fire) => this.timers.push(fire) };
+    const clock: Partial<Clock> = { nowMs: () => this.nowMs };
     const context = fakeContext({
       snapshots,
       clock,
@@ -70,7 +69,7 @@ class Scheduled {
       this.nowMs += 1_000;
       this.index += entries;
       this.schedule.onApplied(ms);
-      for (const fire of this.timers.splice(0)) fire();
+      this.schedule.checkSpace();
     }
     return this;
   }

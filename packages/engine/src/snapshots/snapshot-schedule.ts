@@ -2,7 +2,6 @@ import type { SnapshotMeta } from '@grove/raft';
 import type { Provenance, SnapshotInfo } from '@grove/storage';
 import type { Tree } from '@grove/tree';
 import type { Context } from '../context';
-import type { TimerHandle } from '../ports';
 import { treeOptions } from './tree-options';
 
 /** Target duration of log replay at startup. Extra snapshots are taken to meet it, within the CPU budget for snapshots. */
@@ -19,8 +18,6 @@ const COST_SHARE = 0.1;
 /** Minimum interval between snapshots that are taken only to shorten replay, and between startup and the first such snapshot. */
 const INTERVAL_MS_MIN = 5_000;
 
-/** How often disk pressure is checked. */
-const PRESSURE_CHECK_MS = 2_000;
 /**
  * Under disk pressure, a snapshot is taken early if the log since the last snapshot exceeds this multiple of that snapshot's size. The free
  * disk space must also be at least this multiple of the snapshot's size.
@@ -51,7 +48,6 @@ export class SnapshotSchedule {
   private lastMs = this.context.nowMs();
   private applyMs = 0;
   private isDiskLow = false;
-  private timer: TimerHandle = null;
   private installing = false;
   /** Continuous backup still needs the log after this index. */
   private neededAfter = Infinity;
@@ -65,7 +61,6 @@ export class SnapshotSchedule {
   constructor(private readonly context: Context) {}
 
   start(): void {
-    this.timer = this.scheduleSpaceCheck();
     this.noteLevelOf(this.context.tree);
   }
 
@@ -88,7 +83,6 @@ export class SnapshotSchedule {
   }
 
   stop(): void {
-    this.context.clock.clearTimer(this.timer);
     this.context.snapshots.stop();
   }
 
@@ -204,18 +198,11 @@ export class SnapshotSchedule {
     return this.context.snapshots.newest?.bytes ?? 0;
   }
 
-  private scheduleSpaceCheck(): TimerHandle {
-    return this.context.clock.setTimer(PRESSURE_CHECK_MS, () => {
-      this.checkSpace();
-      this.timer = this.scheduleSpaceCheck();
-    });
-  }
-
   /**
    * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deleting znodes frees no disk space until the next
    * snapshot is taken, because the log and older snapshots still contain the deleted data.
    */
-  private checkSpace(): void {
+  checkSpace(): void {
     const { disk } = this.context;
     if (disk.isReached !== this.isDiskLow) {
       this.isDiskLow = disk.isReached;

@@ -106,7 +106,7 @@ export class PeerConnection {
   /**
    * Sends a message. Returns false if the message was dropped. If the peer is not reading, the connection is closed to limit memory use.
    */
-  send(bytes: Uint8Array): boolean {
+  send(bytes: Uint8Array, isFollowed = false): boolean {
     const state = this.state;
     if (state.type !== 'up') return false;
     this.largestBytes = Math.max(this.largestBytes, bytes.length);
@@ -115,7 +115,8 @@ export class PeerConnection {
       return false;
     }
     // Flush immediately. The message already batches everything to be sent in this event loop iteration, so waiting would gain nothing.
-    state.connection.flush(() => state.backlog.write(bytes));
+    if (isFollowed) state.backlog.write(bytes);
+    else state.connection.flush(() => state.backlog.write(bytes));
     return true;
   }
 

@@ -50,9 +50,9 @@ export class GrpcPeerTransport implements PeerTransport {
     }
   }
 
-  send(to: ReplicaId, channel: PeerChannel, bytes: Uint8Array): void {
+  send(to: ReplicaId, channel: PeerChannel, bytes: Uint8Array, isFollowed = false): void {
     const connection = this.peers.get(to)?.connections[channel];
-    if (connection === undefined || !connection.send(bytes)) {
+    if (connection === undefined || !connection.send(bytes, isFollowed)) {
       this.metrics.peerMessagesDroppedTotal.add(channel);
       return;
     }
