@@ -1,7 +1,7 @@
 /** After a ping from the peer, this end waits slightly longer than its interval, so that only one end of an idle connection pings. */
 const YIELD_FACTOR = 1.1;
-/** Pings fall on multiples of this time, so that the connections to one peer wake each process only once. */
-const GRID_MS = 50;
+/** Pings fall on multiples of at most this time, so that the connections to one peer wake each process only once. */
+const GRID_MS_MAX = 250;
 /** The maximum extension of the timeout for output that may be ahead of a ping. */
 const TRANSFER_MS_MAX = 300_000;
 
@@ -28,7 +28,8 @@ export class Keepalive {
 
   private readonly onDue = (): void => {
     const nowMs = Math.floor(performance.now());
-    this.pingTimer = setTimeout(this.onDue, Math.round((nowMs + this.everyMs) / GRID_MS) * GRID_MS - nowMs).unref();
+    const gridMs = Math.min(GRID_MS_MAX, this.everyMs / 8);
+    this.pingTimer = setTimeout(this.onDue, Math.round((nowMs + this.everyMs) / gridMs) * gridMs - nowMs).unref();
     // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
     this.ping();
     if (this.pongTimer !== null) return;

@@ -34,7 +34,7 @@ import type { HttpListener, Reply } from './process/http-listener';
 import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
-import { runEvery } from './process/poll-timer';
+import { markActive, runEvery } from './process/poll-timer';
 import { takeRequestCounts } from './process/request-counts';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
@@ -377,6 +377,7 @@ export class Replica {
     return {
       fatal: (reason, error) => this.fatal(reason, error ?? new Error(reason)),
       onActive: () => {
+        markActive();
         if (this.stage === 'running') this.updateReadiness();
       },
       markSuperseded: () => markSuperseded(this.configuration.dataDir),

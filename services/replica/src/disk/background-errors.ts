@@ -47,7 +47,7 @@ export class BackgroundErrorMonitor {
     private readonly directory: string,
     private readonly onError: (error: Error) => void,
   ) {
-    this.stopPolling = runEvery(1_000, () => this.poll());
+    this.stopPolling = runEvery(1_000, () => this.poll(), 5_000);
   }
 
   /** Stops polling. Call this before closing the database, because reading a property of a closed database crashes the binding. */

@@ -28,10 +28,10 @@ const COMPACTION_NICE = 10;
 export class BackgroundThreads {
   private known = new Set<string>();
 
-  /** Checks for new threads immediately, and then once per second. */
+  /** Checks for new threads immediately, and then periodically. */
   watch(): void {
     this.poll();
-    runEvery(1_000, () => this.poll());
+    runEvery(1_000, () => this.poll(), 5_000);
   }
 
   poll(): void {

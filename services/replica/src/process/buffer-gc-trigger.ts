@@ -30,7 +30,7 @@ export class BufferGcTrigger {
     readonly collect: Collect,
     private readonly bufferBytes: () => number = () => process.memoryUsage().arrayBuffers,
   ) {
-    this.stop = runEvery(POLL_INTERVAL_MS, () => this.poll());
+    this.stop = runEvery(POLL_INTERVAL_MS, () => this.poll(), 1_000);
   }
 
   poll(): void {
