@@ -5,7 +5,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { processUsage } from '../cluster/server-process';
 
 const USAGE_EVERY_MS = 50;
-const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
+export const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
 export const PASSWORD = 'super:secret';
 export const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}`;

@@ -4,7 +4,7 @@ describe('the command line of the benchmark', () => {
   test.each([
     [
       ['--suite', 'speed'],
-      '--suite: "speed" is not one of headline, throughput, compare, recovery, scale, growth, workers, steady, unary, client, backup, history, locks, tree',
+      '--suite: "speed" is not one of headline, throughput, compare, recovery, scale, capacity, growth, workers, steady, unary, client, backup, history, locks, tree',
     ],
     [['--suite', 'toString'], '--suite: "toString" is not one of'],
     [['--targets', 'grove,consul'], '--targets: "consul" is not one of grove, '],

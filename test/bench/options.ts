@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { backupSuite } from './backup';
+import { capacitySuite } from './capacity';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
 import { discoverySuite } from './discovery';
@@ -8,7 +9,7 @@ import { disturbancesSuite } from './disturbances/suite';
 import { everydaySuite } from './everyday/suite';
 import { failuresSuite } from './failures';
 import { fleetSuite } from './fleet';
-import { growthSuite } from './growth';
+import { growthSuite } from './growth/suite';
 import { headlineSuite } from './headline';
 import { historySuite } from './history';
 import { idleSuite } from './idle';
@@ -34,6 +35,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   compare: compareSuite,
   recovery: recoverySuite,
   scale: scaleSuite,
+  capacity: capacitySuite,
   growth: growthSuite,
   workers: workersSuite,
   steady: steadySuite,
@@ -82,10 +84,12 @@ ${Object.entries(SUITES)
   --minutes M        steady: duration per target (default 10); everyday: time until the later rounds begin (default 5)
   --session-seconds S
                      disturbances: session timeout of the clients (default 30)
+  --scale F          growth: multiply the size of every case by F (default 1)
   --only TEXT        only workloads (throughput, unary, mix), faults (recovery, disturbances), clients (everyday: TypeScript,
                      go-zookeeper and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000
                      and 10,000,000) whose name contains TEXT; throughput, unary, compare, everyday and disturbances
-                     accept several texts, separated by commas; in recovery, "stalls" selects all client stalls
+                     accept several texts, separated by commas; in recovery, "stalls" selects all client stalls;
+                     growth: rows whose "case: interface" contains one of several texts, such as "cache,: java"
   --quick            run each suite in under three minutes, with less precise results
   --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other
                      suites are kept
@@ -111,6 +115,7 @@ export interface BenchOptions {
   readonly seconds: number | undefined;
   readonly minutes: number | undefined;
   readonly sessionSeconds: number | undefined;
+  readonly scale: number;
   readonly only: string;
   readonly quick: boolean;
   readonly json: string | undefined;
@@ -139,6 +144,7 @@ export function readOptions(args: readonly string[]): BenchOptions | string {
     seconds: optionalNumber('seconds', values.seconds),
     minutes: optionalNumber('minutes', values.minutes),
     sessionSeconds: optionalNumber('session-seconds', values['session-seconds']),
+    scale: optionalNumber('scale', values.scale) ?? 1,
     only: values.only,
     quick: values.quick,
     json: values.json,
@@ -158,6 +164,7 @@ function parse(args: readonly string[]) {
         seconds: { type: 'string' },
         minutes: { type: 'string' },
         'session-seconds': { type: 'string' },
+        scale: { type: 'string' },
         only: { type: 'string', default: '' },
         quick: { type: 'boolean', default: false },
         json: { type: 'string' },

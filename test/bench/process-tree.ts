@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 
 const CLOCK_TICK_MS = 10;
 /** Positions in /proc/PID/stat, counted from the field after the command name. */
@@ -44,6 +45,31 @@ export function cpuMsBetween(before: TreeUsage, after: TreeUsage): number {
   for (const [thread, cpuMs] of after.threadCpuMs) preciseMs += Math.max(0, cpuMs - (before.threadCpuMs.get(thread) ?? 0));
   const coarseMs = after.coarseCpuMs - before.coarseCpuMs;
   return preciseMs === 0 || coarseMs - preciseMs > after.roundingMs ? coarseMs : preciseMs;
+}
+
+type ClockGetTime = (clock: number, time: BigInt64Array) => number;
+let clockGetTime: ClockGetTime | undefined;
+
+/** Returns the precise CPU time of one process, including the threads that have exited, which /proc counts only in ticks. Linux only. */
+export function processCpuMs(pid: number): number {
+  const koffi = (): { load(library: null): { func(declaration: string): ClockGetTime } } => createRequire(__filename)('koffi') as never;
+  clockGetTime ??= koffi().load(null).func('int clock_gettime(int, void *)');
+  const time = new BigInt64Array(2);
+  // This is the clock that clock_getcpuclockid returns.
+  if (clockGetTime((~pid << 3) | 2, time) !== 0)
+    throw new Error(`process ${pid} has no CPU clock: it has exited, or this system is not Linux`);
+  return Number(time[0]) * 1e3 + Number(time[1]) / 1e6;
+}
+
+/** Returns the precise CPU time of a process's main thread. Linux only. */
+export function mainThreadCpuMs(pid: number): number {
+  return Number(read(`/proc/${pid}/schedstat`).split(' ')[0]) / 1e6;
+}
+
+/** Returns the CPU time of this process's children that have exited, in whole clock ticks. Linux only. */
+export function exitedChildrenCpuMs(): number {
+  const fields = statFields('self');
+  return TIME_FIELDS.slice(2).reduce((sum, field) => sum + Number(fields[field]) * CLOCK_TICK_MS, 0);
 }
 
 function statFields(pid: string): string[] {

@@ -15,6 +15,8 @@ export interface SuiteContext {
   readonly minutes: number | undefined;
   /** Session timeout of the `disturbances` suite's clients, or undefined for the default. */
   readonly sessionSeconds: number | undefined;
+  /** The factor for the sizes of the `growth` suite. */
+  readonly scale: number;
   /** If true, the suite uses fewer workloads, rounds and znodes, in order to finish within three minutes. */
   readonly quick: boolean;
   /** Run only workloads whose name contains this text. */

@@ -30,7 +30,7 @@ export const baseline: Target = {
 
 export const baselineZooKeeper: Target = { ...groveBy('baseline-zookeeper', BASELINE_PROGRAM), missing: () => baseline.missing() };
 
-function tlsFlags({ cert, key }: TlsFiles): Record<string, string> {
+export function tlsFlags({ cert, key }: TlsFiles): Record<string, string> {
   return { 'client-tls-cert': cert, 'client-tls-key': key, 'peer-tls-cert': cert, 'peer-tls-key': key, 'peer-tls-ca': cert };
 }
 

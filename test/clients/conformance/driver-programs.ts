@@ -22,12 +22,12 @@ export interface DriverProgram {
 }
 
 /**
- * Builds the drivers. For each language whose toolchain or dependencies are unavailable, declares a skipped test that names the cause.
+ * Builds the drivers. For each language whose toolchain or dependencies are unavailable, calls `skip` with the cause.
  * `GROVE_CLIENTS`, a comma-separated list of driver names, selects a subset. Go's driver has the race detector unless `detectsRaces` is false.
  *
  * @throws Error if a driver does not compile.
  */
-export function driverPrograms(detectsRaces = true): DriverProgram[] {
+export function driverPrograms(detectsRaces = true, skip = (cause: string): void => test.skip(cause, () => undefined)): DriverProgram[] {
   mkdirSync(OUTPUT, { recursive: true });
   const selection = process.env['GROVE_CLIENTS']?.split(',');
   const builders: Readonly<Record<string, (name: string) => DriverProgram | { readonly missing: string }>> = {
@@ -45,7 +45,7 @@ export function driverPrograms(detectsRaces = true): DriverProgram[] {
     const built = builders[name]?.(name);
     if (built === undefined) throw new Error(`GROVE_CLIENTS has the unknown name "${name}"; use ${Object.keys(builders).join(', ')}`);
     if (!('missing' in built)) return [built];
-    test.skip(`the ${name} client (${built.missing})`, () => undefined);
+    skip(`the ${name} client (${built.missing})`);
     return [];
   });
 }

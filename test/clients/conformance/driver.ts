@@ -138,8 +138,8 @@ export class Handle<Result = object> {
     readonly result: Result,
   ) {}
 
-  ask<Op extends keyof HandleResults>(op: Op): Pending<HandleResults[Op]> {
-    return this.driver.request(op, { handle: this.id });
+  ask<Op extends keyof HandleResults>(op: Op, fields: object = {}): Pending<HandleResults[Op]> {
+    return this.driver.request(op, { handle: this.id, ...fields });
   }
 
   received<Event extends Notification['event']>(event: Event): Received<Event>[] {

@@ -85,6 +85,7 @@ export interface ClientOperations {
   setData: [WithData & { version?: number }, { stat: Stat }];
   put: [WithData & { parents?: boolean; expectedMzxid?: number }, { stat: Stat; created: boolean }];
   increment: [AtPath, { value: number }];
+  counterAdd: [AtPath, object];
   delete: [AtPath & { version?: number; subtree?: boolean }, object];
   multi: [{ parts: MultiPart[] }, { results: { path?: string; data?: string; stat?: Stat }[] }];
   sync: [AtPath, object];
@@ -121,6 +122,7 @@ export interface ClientOperations {
 export interface HandleResults {
   cached: { nodes: Record<string, string> };
   instances: { instances: string[] };
+  lookUp: { found: number };
   held: { held: boolean; token: number };
   stop: object;
   release: object;

@@ -43,6 +43,14 @@ func useHandle(handle any, r *request) (object, error) {
 	case "instances":
 		instances := handle.(*grove.Discovery).Instances()
 		return object{"instances": each(instances, func(node grove.Node) string { return encodeData(node.Data) })}, nil
+	case "lookUp":
+		found := 0
+		for round := range r.Count {
+			if lookUp(handle, r.Path, round) {
+				found++
+			}
+		}
+		return object{"found": found}, nil
 	case "held":
 		return object{"held": handle.(*block).lock.Err() == nil, "token": handle.(*block).lock.Token()}, nil
 	case "reject":
@@ -51,6 +59,15 @@ func useHandle(handle any, r *request) (object, error) {
 		return nil, handle.(io.Closer).Close()
 	}
 	return nil, errUnknownOp
+}
+
+func lookUp(handle any, path string, round int) bool {
+	if cache, ok := handle.(*grove.Cache); ok {
+		_, exists := cache.Get(path)
+		return exists && len(cache.Children(path)) > 0
+	}
+	instances := handle.(*grove.Discovery).Instances()
+	return instances[round%len(instances)].Path != ""
 }
 
 // stoppableWatcher tells a requested stop from a failure.

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import functools
 import json
+import random
 import sys
 from collections.abc import Coroutine
 from dataclasses import dataclass
@@ -113,7 +114,7 @@ class Driver:
             case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lead" | "observeLeader":
                 return await self._open(self._clients[request["client"]], request)
         if "handle" in request:
-            return await self._use(self._handles[request["handle"]], request["op"])
+            return await self._use(self._handles[request["handle"]], request)
         return await self._tree(self._clients[request["client"]], request)
 
     async def _session(self, request: Json) -> Any:
@@ -256,8 +257,13 @@ class Driver:
         item = {"data": encode(lock.data), "attempt": lock.attempt} if request["op"] == "queueTake" else {}
         return {"token": lock.token, "znode": lock.znode, **item}
 
-    async def _use(self, handle: Any, operation: str) -> Json:
+    async def _use(self, handle: Any, request: Json) -> Json:
+        operation = request["op"]
         match operation:
+            case "lookUp" if path := request.get("path"):
+                return {"found": sum(bool(handle.get(path) and handle.children(path)) for _ in range(request["count"]))}
+            case "lookUp":
+                return {"found": sum(bool(random.choice(handle.instances)) for _ in range(request["count"]))}
             case "cached":
                 return {"nodes": {path: encode(node.data) for path, node in handle.snapshot().items()}}
             case "instances":

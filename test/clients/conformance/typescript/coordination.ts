@@ -5,7 +5,14 @@ import { bytes, send, type Handlers } from './messages';
 import { handles } from './recipes';
 
 type Operation =
-  'lead' | 'observeLeader' | 'contend' | 'queuePut' | 'queueTake' | 'doubleBarrier' | `barrier${'Create' | 'Remove' | 'Wait'}`;
+  | 'lead'
+  | 'observeLeader'
+  | 'contend'
+  | 'counterAdd'
+  | 'queuePut'
+  | 'queueTake'
+  | 'doubleBarrier'
+  | `barrier${'Create' | 'Remove' | 'Wait'}`;
 
 class Rejected extends Error {}
 
@@ -64,6 +71,10 @@ export const coordinationHandlers: Handlers<Operation> = {
     };
     await Promise.all(Array.from({ length: waiters }, () => grove.lock(path, work, { signal })));
     return { acquired, overlaps };
+  },
+  counterAdd: async ({ path }, { grove, signal }) => {
+    await grove.counter(path).add(1, { signal });
+    return {};
   },
   queuePut: async ({ path, data, ...options }, { grove, signal }) => {
     await grove.queue(path).put(bytes(data), { ...options, signal });

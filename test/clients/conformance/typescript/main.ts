@@ -54,7 +54,7 @@ async function execute(
     return { clusterId: grove.client.clusterId };
   }
   const method = handles.get(handle)?.[op as keyof HandleResults];
-  if (method !== undefined) return method();
+  if (method !== undefined) return method(fields as never);
   const [grove, handler] = [clients.get(client), handlers[op]];
   if (grove === undefined || handler === undefined) throw new Error(`unknown operation, client or handle in request ${id} (${op})`);
   if (timeoutMs === undefined) return handler(fields as never, { id, grove, signal: cancel });

@@ -6,8 +6,14 @@ import { bytes, reportOf, send, type Call, type Handlers } from './messages';
 const EVENT_TYPES = { created: 'created', dataChanged: 'changed', deleted: 'deleted', childrenChanged: 'children' };
 
 /** The operations that each open handle supports. */
-export const handles = new Map<number, Partial<Record<keyof HandleResults, () => unknown>>>();
+export const handles = new Map<number, Partial<Record<keyof HandleResults, (fields: never) => unknown>>>();
 export const caches = new Map<number, Cache>();
+
+function countHits(count: number, isHit: (round: number) => boolean): HandleResults['lookUp'] {
+  let found = 0;
+  for (let round = 0; round < count; round++) if (isHit(round)) found++;
+  return { found };
+}
 
 async function forwardEvents(handle: number, stream: WatchStream, resume: boolean): Promise<void> {
   try {
@@ -55,13 +61,23 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
     cache.onChange((change) => send({ handle: id, event: 'cacheChange', path: change.path, data: change.znode?.data ?? null }));
     handles.set(id, {
       cached: () => ({ nodes: Object.fromEntries([...cache.values()].map((znode) => [znode.path, znode.data])) }),
+      lookUp: (read: { path: string; count: number }) =>
+        countHits(read.count, () => cache.get(read.path) !== undefined && cache.children(read.path).length > 0),
       stop: () => cache.close(),
     });
     return {};
   },
   discover: async ({ path }, { id, grove, signal }) => {
     const discovery = await grove.discover(path, { signal });
-    handles.set(id, { instances: () => ({ instances: discovery.instances.map(({ data }) => data) }), stop: () => discovery.close() });
+    handles.set(id, {
+      instances: () => ({ instances: discovery.instances.map(({ data }) => data) }),
+      lookUp: ({ count }: { count: number }) =>
+        countHits(count, (round) => {
+          const { instances } = discovery;
+          return instances[round % instances.length] !== undefined;
+        }),
+      stop: () => discovery.close(),
+    });
     return {};
   },
   lock: (fields, call) =>

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /** The operations that open long-lived objects, and the operations on those objects. */
 final class Handles {
@@ -77,6 +78,13 @@ final class Handles {
                 ((Cache) handle).nodes().forEach(node -> nodes.put(node.path(), Output.base64(node.data())));
                 yield object("nodes", nodes);
             }
+            case "lookUp" -> {
+                String path = request.path();
+                var rounds = IntStream.range(0, request.number("count"));
+                yield object(
+                        "found",
+                        rounds.filter(round -> lookUp(handle, path, round)).count());
+            }
             case "instances" ->
                 object(
                         "instances",
@@ -92,6 +100,14 @@ final class Handles {
                 yield object();
             }
         };
+    }
+
+    private static boolean lookUp(AutoCloseable handle, String path, int round) {
+        if (handle instanceof Cache cache) {
+            return cache.get(path).isPresent() && !cache.children(path).isEmpty();
+        }
+        var instances = ((Discovery) handle).instances();
+        return instances.get(round % instances.size()) != null;
     }
 
     static Object describe(Optional<Leader> leader) {

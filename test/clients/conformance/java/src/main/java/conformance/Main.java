@@ -75,6 +75,7 @@ public final class Main {
                                 request.data(),
                                 request.has("priority") ? request.number("priority") : WorkQueue.DEFAULT_PRIORITY,
                                 request.duration("delayMs").orElse(Duration.ZERO));
+            case "counterAdd" -> client.counter(request.path()).add(1);
             case "barrierCreate" -> client.barrier(request.path()).create();
             case "barrierRemove" -> client.barrier(request.path()).remove();
             case "barrierWait" -> {

@@ -11,11 +11,11 @@ const QUICK_ZNODES = [30_000, 300_000];
 const NEEDED_BYTES_PER_ZNODE = 1_200;
 const RESTART_MS_MAX = 300_000;
 
-export const growthSuite: Suite = {
+export const capacitySuite: Suite = {
   summary: 'one replica with 1,000,000 and with 10,000,000 znodes: time and memory per znode',
   targets: ['grove', 'baseline'],
   async run(context) {
-    const figures = new Figures('growth', context.log);
+    const figures = new Figures('capacity', context.log);
     for (const name of context.targets) {
       await withClusters({ ...context, targets: [name], start: { servers: 1 } }, async ([target]) => {
         let from = 0;
