@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
@@ -46,6 +47,10 @@ type Cache struct {
 
 	// The remaining fields require view.mu. nodes is nil before the first load.
 	nodes map[string]Node
+	// children holds the paths in nodes, by the path of their parent.
+	children map[string]map[string]struct{}
+	// oldestFirst holds the root's children for a Discovery, or nil after a change. A reader of view.mu may set it.
+	oldestFirst atomic.Pointer[[]Node]
 	// backlog holds the events since the start of the load in progress. It is nil between loads.
 	backlog []*pb.WatchEvent
 	// interruption is why the subscription has ended, or nil.
@@ -75,33 +80,41 @@ func (c *Cache) Get(path string) (Node, bool) {
 }
 
 // Nodes returns all znodes, including the root, sorted by path.
-func (c *Cache) Nodes() []Node { return c.filter(func(string) bool { return true }) }
-
-// Children returns the children of the znode with an absolute path, sorted by path. It scans the whole cache.
-func (c *Cache) Children(path string) []Node {
-	return c.filter(func(candidate string) bool { return isChild(path, candidate) })
+func (c *Cache) Nodes() []Node {
+	c.mu.RLock()
+	nodes := slices.Collect(maps.Values(c.nodes))
+	c.mu.RUnlock()
+	slices.SortFunc(nodes, byPath)
+	return nodes
 }
+
+// Children returns the children of the znode with an absolute path, sorted by path.
+func (c *Cache) Children(path string) []Node {
+	c.mu.RLock()
+	nodes := c.childrenOf(path)
+	c.mu.RUnlock()
+	slices.SortFunc(nodes, byPath)
+	return nodes
+}
+
+// childrenOf requires c.mu.
+func (c *Cache) childrenOf(parent string) (nodes []Node) {
+	for path := range c.children[parent] {
+		nodes = append(nodes, c.nodes[path])
+	}
+	return nodes
+}
+
+func byPath(a, b Node) int { return strings.Compare(a.Path, b.Path) }
 
 func isChild(parent, path string) bool {
 	name, ok := strings.CutPrefix(path, childPrefix(parent))
 	return ok && name != "" && !strings.Contains(name, "/")
 }
 
-func (c *Cache) filter(keep func(path string) bool) []Node {
-	var nodes []Node
-	c.mu.RLock()
-	for path, node := range c.nodes {
-		if keep(path) {
-			nodes = append(nodes, node)
-		}
-	}
-	c.mu.RUnlock()
-	slices.SortFunc(nodes, func(a, b Node) int { return strings.Compare(a.Path, b.Path) })
-	return nodes
-}
-
 func (c *Cache) start(ctx context.Context) error {
 	c.stale, c.reportable = make(chan struct{}, 1), make(chan struct{}, 1)
+	c.children = map[string]map[string]struct{}{}
 	context.AfterFunc(c.ctx, func() { c.client.locked(c.unsubscribe) })
 	err := checkUTF8(c.path)
 	if err == nil {
@@ -310,8 +323,28 @@ func (c *Cache) replace(nodes map[string]Node) (isChanged bool) {
 	return isChanged
 }
 
-// record queues a change for the callback. It requires c.mu.
+// index updates c.children. It requires c.mu.
+func (c *Cache) index(change Change) {
+	c.oldestFirst.Store(nil)
+	if change.Path == "/" {
+		return
+	}
+	parent := session.ParentOf(change.Path)
+	switch siblings := c.children[parent]; {
+	case change.Deleted:
+		if delete(siblings, change.Path); len(siblings) == 0 {
+			delete(c.children, parent)
+		}
+	case siblings == nil:
+		c.children[parent] = map[string]struct{}{change.Path: {}}
+	default:
+		siblings[change.Path] = struct{}{}
+	}
+}
+
+// record indexes a change, and queues it for the callback. It requires c.mu.
 func (c *Cache) record(change Change) {
+	c.index(change)
 	if c.onChange == nil {
 		return
 	}

@@ -3,6 +3,7 @@ package grove
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
 	"slices"
 )
 
@@ -23,8 +24,26 @@ func (c *Client) Discover(ctx context.Context, path string) (*Discovery, error) 
 }
 
 // Instances returns the znodes of the instances, oldest first. Their data is shared and must not be modified.
-func (d *Discovery) Instances() []Node {
-	instances := d.cache.Children(d.path)
-	slices.SortStableFunc(instances, func(a, b Node) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) })
+func (d *Discovery) Instances() []Node { return slices.Clone(d.shared()) }
+
+// Random returns a random instance, or false if there is none. Unlike Instances, it does not copy the list.
+func (d *Discovery) Random() (Node, bool) {
+	instances := d.shared()
+	if len(instances) == 0 {
+		return Node{}, false
+	}
+	return instances[rand.IntN(len(instances))], true
+}
+
+// shared returns the sorted list, which must not be modified.
+func (d *Discovery) shared() []Node {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	if instances := d.cache.oldestFirst.Load(); instances != nil {
+		return *instances
+	}
+	instances := d.cache.childrenOf(d.path)
+	slices.SortFunc(instances, func(a, b Node) int { return cmp.Or(cmp.Compare(a.Stat.Czxid, b.Stat.Czxid), byPath(a, b)) })
+	d.cache.oldestFirst.Store(&instances)
 	return instances
 }

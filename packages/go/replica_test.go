@@ -325,6 +325,13 @@ func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
 	}), nil)
 	registration.Close()
 	expect(t, discovery.Wait(ctx, func() bool { return len(discovery.Instances()) == 1 }), nil)
+	clear(discovery.Instances())
+	if instance, ok := discovery.Random(); !ok || instance.Path != root+"/static" {
+		t.Fatalf("got %v and %v", instance, ok)
+	}
+	if _, ok := must(client.Discover(ctx, root+"/none")).Random(); ok {
+		t.Fatal("a service without instances returned one")
+	}
 }
 
 func TestPipelineRespectsASmallFrameLimit(t *testing.T) {

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 from concurrent.futures import ThreadPoolExecutor
 from itertools import islice, takewhile
 
@@ -62,6 +63,18 @@ def test_discovery_follows_updates_and_a_new_registration(client: Client) -> Non
         client.delete(first.znode)
         [second] = service.wait_for(lambda found: found and found[0].token > first.token, 10)
         assert second.text == "b"
+
+
+def test_readers_share_a_read_only_list_of_instances(client: Client) -> None:
+    client.create("/s/a", "a", parents=True)
+    with client.discover("/s") as service:
+        shared = service.instances
+        assert service.instances is shared
+        with pytest.raises(TypeError, match="read-only"):
+            shared.clear()
+        copy.copy(shared).clear()
+        client.create("/s/b", "b")
+        assert [[instance.text for instance in found] for found in (shared, service.instances)] == [["a"], ["a", "b"]]
 
 
 def test_a_cache_follows_lost_and_restored_access(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -53,9 +53,11 @@ test.each([1, 2, 7])('lists children oldest first if the list is read after ever
     const czxid = (random(5) > 0 ? znodes.get(path)?.czxid : undefined) ?? zxid - random(4);
     if (random(3) === 0) znodes.delete(path);
     else znodes.put(path, Buffer.from('x'), { ...stat(zxid, 0), czxid });
-    // The caller owns the list, so emptying it must have no effect.
-    if (zxid % interval === 0)
-      expect(znodes.childrenByAge('/s').splice(0)).toEqual([...znodes.values()].sort((one, other) => one.czxid - other.czxid));
+    if (zxid % interval !== 0) continue;
+    const list = znodes.childrenByAge('/s');
+    expect(list).toEqual([...znodes.values()].sort((one, other) => one.czxid - other.czxid));
+    // Readers share the list, so none may change it.
+    expect([znodes.childrenByAge('/s') === list, Object.isFrozen(list)]).toEqual([true, true]);
   }
 });
 

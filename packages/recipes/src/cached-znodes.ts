@@ -58,6 +58,8 @@ export interface CacheChange {
   readonly previous: CachedZnode | null;
 }
 
+const NO_ZNODES: readonly CachedZnode[] = Object.freeze([]);
+
 /** The znodes of a subtree, indexed by path and by parent. */
 export class CachedZnodes {
   private readonly byPath = new Map<string, CachedZnode>();
@@ -77,8 +79,8 @@ export class CachedZnodes {
     return this.byParent.get(path)?.all() ?? [];
   }
 
-  childrenByAge(path: string): CachedZnode[] {
-    return this.byParent.get(path)?.oldestFirst() ?? [];
+  childrenByAge(path: string): readonly CachedZnode[] {
+    return this.byParent.get(path)?.oldestFirst() ?? NO_ZNODES;
   }
 
   childCount(path: string): number {

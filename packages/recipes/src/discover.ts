@@ -22,8 +22,8 @@ export class Discovery implements AsyncDisposable {
     return this;
   }
 
-  /** The instances, oldest registration first. While the cluster is unreachable, this is the last known list. */
-  get instances(): CachedZnode[] {
+  /** The instances, oldest registration first, as a frozen array. While the cluster is unreachable, this is the last known list. */
+  get instances(): readonly CachedZnode[] {
     return this.cache.contents.childrenByAge(this.cache.path);
   }
 
@@ -33,7 +33,7 @@ export class Discovery implements AsyncDisposable {
   }
 
   /** Calls `listener` with all instances after each change. Returns a function that removes the listener. */
-  onChange(listener: (instances: CachedZnode[]) => void): () => void {
+  onChange(listener: (instances: readonly CachedZnode[]) => void): () => void {
     checkFunction(listener, 'the listener');
     return this.cache.onChange(() => listener(this.instances));
   }
@@ -42,7 +42,7 @@ export class Discovery implements AsyncDisposable {
    * Waits until at least `count` instances are registered, and returns all of them.
    * @throws {@link WaitTimeoutError} after `timeoutMs`.
    */
-  async atLeast(count: number, options: WaitOptions = {}): Promise<CachedZnode[]> {
+  async atLeast(count: number, options: WaitOptions = {}): Promise<readonly CachedZnode[]> {
     if (!optionTypes.number.accepts(count)) throw new TypeError('count must be a number');
     await this.cache.until(({ contents, path }) => contents.childCount(path) >= count, options);
     return this.instances;

@@ -1,4 +1,4 @@
-/** The cached children of one znode. Lists are returned as copies. */
+/** The cached children of one znode. */
 export class Siblings<Znode extends { readonly path: string; readonly czxid: number }> {
   /** The znodes in insertion order. An array is cheaper to fill, so they are indexed by path only when one is replaced or deleted. */
   private znodes: Znode[] | Map<string, Znode> = [];
@@ -9,6 +9,8 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
    * list after each change.
    */
   private wasRead = false;
+  /** The frozen copy of `sorted` that all readers share until the next change. */
+  private published: readonly Znode[] | null = null;
 
   get size(): number {
     return Array.isArray(this.znodes) ? this.znodes.length : this.znodes.size;
@@ -18,13 +20,14 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
     return Array.isArray(this.znodes) ? this.znodes.slice() : [...this.znodes.values()];
   }
 
-  oldestFirst(): Znode[] {
+  oldestFirst(): readonly Znode[] {
     this.sorted ??= this.all().sort((one, other) => one.czxid - other.czxid);
     this.wasRead = true;
-    return this.sorted.slice();
+    return (this.published ??= Object.freeze(this.sorted.slice()));
   }
 
   put(znode: Znode, previous: Znode | null): void {
+    this.published = null;
     if (previous === null && Array.isArray(this.znodes)) this.znodes.push(znode);
     else this.byPath().set(znode.path, znode);
     if (this.sorted === null) return;
@@ -34,6 +37,7 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
   }
 
   delete(znode: Znode): void {
+    this.published = null;
     if (this.byPath().delete(znode.path)) this.replaceSorted(znode);
   }
 

@@ -45,8 +45,8 @@ func useHandle(handle any, r *request) (object, error) {
 		return object{"instances": each(instances, func(node grove.Node) string { return encodeData(node.Data) })}, nil
 	case "lookUp":
 		found := 0
-		for round := range r.Count {
-			if lookUp(handle, r.Path, round) {
+		for range r.Count {
+			if lookUp(handle, r.Path) {
 				found++
 			}
 		}
@@ -61,13 +61,13 @@ func useHandle(handle any, r *request) (object, error) {
 	return nil, errUnknownOp
 }
 
-func lookUp(handle any, path string, round int) bool {
+func lookUp(handle any, path string) bool {
 	if cache, ok := handle.(*grove.Cache); ok {
 		_, exists := cache.Get(path)
 		return exists && len(cache.Children(path)) > 0
 	}
-	instances := handle.(*grove.Discovery).Instances()
-	return instances[round%len(instances)].Path != ""
+	_, ok := handle.(*grove.Discovery).Random()
+	return ok
 }
 
 // stoppableWatcher tells a requested stop from a failure.

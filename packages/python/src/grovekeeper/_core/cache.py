@@ -8,13 +8,14 @@ import math
 import threading
 import weakref
 from collections.abc import Callable
+from typing import Any, NoReturn
 
 from .._conversion import stat_of
 from .._errors import CompactedError, GroveError, NoAuthError
 from .._proto import coordination_pb2 as pb
 from .._session.position import Position
 from .._session.watches import Subscription, parent_of
-from .._types import CacheChange, Znode
+from .._types import CacheChange, Holder, Znode
 from .change_feed import ChangeFeed
 from .connection import Connection
 from .mirrors import Mirror
@@ -33,6 +34,19 @@ def _version_of(node: Znode | None) -> tuple[int, int] | None:
     return None if node is None else (node.stat.mzxid, node.stat.version)
 
 
+class _SharedList(list[Holder]):
+    """A list that all readers share, and that therefore rejects changes. Unlike a tuple, it equals other lists."""
+
+    def _reject(self, *args: Any, **kwargs: Any) -> NoReturn:
+        raise TypeError("the list of instances is shared and read-only; change a copy, such as list(instances)")
+
+    append = extend = insert = remove = pop = clear = sort = reverse = _reject
+    __setitem__ = __delitem__ = __iadd__ = __imul__ = _reject
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return list, (list(self),)
+
+
 class SubtreeMirror(Mirror):
     """Changes require `connection.mutex`. An event is applied before any answer that shows its change is delivered."""
 
@@ -43,6 +57,8 @@ class SubtreeMirror(Mirror):
         self._mutex = threading.Lock()
         self._nodes: dict[str, Znode] = {}
         self._children: dict[str, dict[str, Znode]] = {}
+        self._instances: list[Holder] | None = None
+        """The result of `instances`, until the next change."""
         self._feeds: weakref.WeakSet[ChangeFeed] = weakref.WeakSet()
         self._subscription: Subscription | None = None
         self._interruption: GroveError | None = None
@@ -62,6 +78,16 @@ class SubtreeMirror(Mirror):
     def children(self, path: str) -> list[Znode]:
         with self._mutex:
             return list(self._children.get(path, {}).values())
+
+    def instances(self) -> list[Holder]:
+        """Returns the children of the root, oldest first."""
+        with self._mutex:
+            if self._instances is None:
+                nodes = sorted(
+                    self._children.get(self.path, {}).values(), key=lambda node: (node.stat.czxid, node.path)
+                )
+                self._instances = _SharedList(Holder(node.path, node.stat.czxid, node.data) for node in nodes)
+            return self._instances
 
     def snapshot(self) -> dict[str, Znode]:
         with self._mutex:
@@ -195,6 +221,7 @@ class SubtreeMirror(Mirror):
         return changed
 
     def _store(self, path: str, node: Znode | None) -> None:
+        self._instances = None
         parent = "" if path == "/" else path.rpartition("/")[0] or "/"
         siblings = self._children.setdefault(parent, {})
         if node is not None:

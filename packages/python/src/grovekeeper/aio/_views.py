@@ -141,9 +141,11 @@ class Discovery(View[SubtreeMirror, list[Holder]]):
 
     @property
     def instances(self) -> list[Holder]:
-        """The readable children of the service's path, oldest first, whichever library has registered them."""
-        nodes = sorted(self._readable().children(self._resource.path), key=lambda node: (node.stat.czxid, node.path))
-        return [Holder(node.path, node.stat.czxid, node.data) for node in nodes]
+        """The readable children of the service's path, oldest first, whichever library has registered them.
+
+        The list is read-only.
+        """
+        return self._readable().instances()
 
     def _value(self) -> list[Holder]:
         return self.instances

@@ -30,6 +30,8 @@ public final class Cache implements AutoCloseable {
     private final String root;
     /** The state at the last consistent response. Guarded by itself. */
     private final NavigableMap<String, Node> nodes = new TreeMap<>();
+    /** The results of {@link #children} that are not empty, until a child changes. Guarded by {@code nodes}. */
+    private final Map<String, List<Node>> childLists = new HashMap<>();
     /** The changes since that response. */
     private final List<Change> pending = new ArrayList<>();
     /** True if {@code pending} may remove znodes that it then adds again unchanged. */
@@ -103,6 +105,16 @@ public final class Cache implements AutoCloseable {
     /** Returns the cached children of a znode, oldest first. */
     public List<Node> children(String path) {
         checkPath(path);
+        synchronized (nodes) {
+            List<Node> children = childLists.computeIfAbsent(path, this::listChildren);
+            if (children.isEmpty()) {
+                childLists.remove(path);
+            }
+            return children;
+        }
+    }
+
+    private List<Node> listChildren(String path) {
         String prefix = path.equals("/") ? path : path + "/";
         return startingWith(prefix).stream()
                 .filter(node -> !node.path().equals(path) && node.path().indexOf('/', prefix.length()) < 0)
@@ -193,6 +205,7 @@ public final class Cache implements AutoCloseable {
             for (Change change : pending) {
                 if (last.getOrDefault(change.path(), change) == change && apply(change.path(), change.node())) {
                     changes.add(change);
+                    childLists.remove(change.path().substring(0, Math.max(1, change.path().lastIndexOf('/'))));
                 }
             }
         }

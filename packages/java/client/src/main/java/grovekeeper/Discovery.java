@@ -10,10 +10,8 @@ public final class Discovery implements AutoCloseable {
     private final String path;
     /** Is null until the first list can be reported, and after the close. */
     private volatile Consumer<List<Node>> listener;
-    /** The versions of the instances that were last reported. Guarded by this. */
-    private List<Version> reported;
-
-    private record Version(String path, long mzxid) {}
+    /** The instances that were last reported. Guarded by this. */
+    private List<Node> reported;
 
     /** {@code listener} may be null. */
     Discovery(Znodes znodes, String path, Consumer<List<Node>> listener) throws InterruptedException {
@@ -30,11 +28,8 @@ public final class Discovery implements AutoCloseable {
             return;
         }
         List<Node> instances = instances();
-        List<Version> versions = instances.stream()
-                .map(node -> new Version(node.path(), node.stat().mzxid()))
-                .toList();
-        if (!versions.equals(reported)) {
-            reported = versions;
+        if (!instances.equals(reported)) {
+            reported = instances;
             Background.callListener(() -> current.accept(instances));
         }
     }

@@ -304,6 +304,7 @@ class GroveClientTest {
             grove.set("/listed/a", bytes("c"));
             assertEquals(List.of("a", "b"), lists.poll(20, SECONDS));
             assertEquals(List.of("c", "b"), lists.poll(20, SECONDS));
+            assertSame(discovery.instances(), discovery.instances());
         }
     }
 
