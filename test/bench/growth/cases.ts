@@ -73,7 +73,7 @@ function waiters(name: string, kind: LockKind, blockers: readonly LockKind[] = [
     await run.measure(run.n, async () => ({ finished } = await enqueue(run, async () => (await hold(run.own, kind))())));
     await run.measure(0, () => Promise.all([...releases.map((release) => release()), finished]));
   };
-  return { name: `N waiters of ${name}`, size: 30, needs: 'hold', per: 'waiter', run };
+  return { name: `N waiters of ${name}`, size: 20, needs: 'hold', per: 'waiter', run };
 }
 
 /** Local reads differ in cost by orders of magnitude, so their number rises until they are measurable. */

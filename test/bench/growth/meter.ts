@@ -1,5 +1,6 @@
 import { pause } from '../../cluster/until';
 import { mainThreadCpuMs, processCpuMs } from '../process-tree';
+import { spread } from '../statistics';
 import type { Stage } from './stage';
 import type { Sample } from './verdict';
 
@@ -10,7 +11,7 @@ export const METRICS = {
   bytes: { unit: 'B', resolution: 1_000 },
   'server cpu': { unit: 'µs', resolution: 8_000 },
   'client cpu': { unit: 'µs', resolution: 4_000 },
-  'unrelated write': { unit: 'µs', resolution: 500 },
+  'unrelated write': { unit: 'µs', resolution: 0 },
 } as const;
 export type Metric = keyof typeof METRICS;
 export type Samples = Partial<Record<Metric, Sample>>;
@@ -18,12 +19,14 @@ export type Samples = Partial<Record<Metric, Sample>>;
 const IDLE_MS = 3_000;
 /** The share of the subtracted idle CPU time that counts as noise. */
 const IDLE_NOISE = 0.3;
-const UNRELATED = { path: '/app/unrelated', batches: 4, writes: 8 };
+const UNRELATED = { path: '/app/unrelated', batches: 6, writes: 8 };
 
 /** Measures work on a stage. No result depends on elapsed time, apart from the subtraction of the replica's idle CPU time. */
 export class Meter {
   private sentBytes = 0;
   private idleShare = 0;
+  /** The typical cost of a batch of unrelated writes without any case. A batch that is cheaper was only lucky. */
+  private usualBatch = 0;
 
   private constructor(private readonly stage: Stage) {
     stage.network.tap = () => (bytes) => (this.sentBytes += bytes.length);
@@ -32,7 +35,9 @@ export class Meter {
   /** Warms up the replica, and measures its idle cost. */
   static async start(stage: Stage): Promise<Meter> {
     const meter = new Meter(stage);
-    for (let round = 0; round < 150; round++) await meter.unrelatedWrite();
+    const batches: number[] = [];
+    while (batches.length < 60) batches.push((await meter.unrelatedWrite()).total);
+    meter.usualBatch = spread(batches.slice(30)).median;
     await pause(IDLE_MS);
     meter.idleShare = (await meter.serverCpu(() => pause(IDLE_MS))).total / (IDLE_MS * 1_000);
     return meter;
@@ -57,7 +62,7 @@ export class Meter {
       for (let write = 0; write < UNRELATED.writes; write++) await this.stage.fixture.put(UNRELATED.path, 'x');
       total = Math.min(total, (mainThreadCpuMs(this.stage.replicaPid) - startMs) * 1_000);
     }
-    return { ...sample('unrelated write', total), units: UNRELATED.writes };
+    return { ...sample('unrelated write', total, this.usualBatch), units: UNRELATED.writes };
   }
 
   private async serverCpu(work: () => Promise<unknown>): Promise<Sample> {
