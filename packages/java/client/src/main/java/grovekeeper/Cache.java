@@ -205,7 +205,8 @@ public final class Cache implements AutoCloseable {
             for (Change change : pending) {
                 if (last.getOrDefault(change.path(), change) == change && apply(change.path(), change.node())) {
                     changes.add(change);
-                    childLists.remove(change.path().substring(0, Math.max(1, change.path().lastIndexOf('/'))));
+                    childLists.remove(
+                            change.path().substring(0, Math.max(1, change.path().lastIndexOf('/'))));
                 }
             }
         }
