@@ -75,8 +75,13 @@ export class PacedLoad {
     });
   }
 
-  async stop(): Promise<void> {
+  /** Sends no more operations. The sessions stay open. */
+  pause(): void {
     for (const timer of this.timers.values()) clearTimeout(timer);
+  }
+
+  async stop(): Promise<void> {
+    this.pause();
     this.child.kill('SIGKILL');
     await this.exited;
   }

@@ -26,7 +26,7 @@ interface RunningPair extends Pair {
 
 /** Each pair of a client library and a system has a cluster of its own. All pairs run side by side, and are measured over the same intervals. */
 export const everydaySuite: Suite = {
-  summary: '100 quiet sessions of real client libraries, with paced reads, writes, watches and locks (requires Linux)',
+  summary: '100 quiet sessions of real client libraries, with paced reads, writes, watches and locks, and then idle (requires Linux)',
   targets: SYSTEMS,
   async run(context) {
     const { log, signal } = context;
@@ -42,6 +42,10 @@ export const everydaySuite: Suite = {
       await pause(Math.max(0, startMs + ageMinutes * 60_000 - performance.now()), undefined, { signal });
       for (figures.round = 0; figures.round < (context.rounds ?? defaults.rounds); figures.round += 1) {
         await measureRound(`after ${ageMinutes} min`, running, roundMs, figures, signal);
+      }
+      for (const { load } of running) load.pause();
+      for (figures.round = 0; figures.round < (context.rounds ?? defaults.rounds); figures.round += 1) {
+        await measureRound('idle sessions', running, roundMs / 2, figures, signal);
       }
     });
     return figures.rows(COMPARED_METRICS, pairs.some(({ system }) => system === 'zookeeper') ? 'zookeeper' : 'baseline');
