@@ -41,6 +41,8 @@ export interface Case {
   /** If true, `tree` has N children. The child `0` has a few children of its own. */
   readonly znodes?: boolean;
   readonly sizeMax?: number;
+  /** If true, the N objects cost something while nothing happens, such as heartbeats. That cost is not the work's. */
+  readonly hasUpkeep?: boolean;
   readonly run: (client: Operations, run: Run) => Promise<unknown>;
 }
 
@@ -162,6 +164,7 @@ export const CASES: readonly Case[] = [
     name: 'an event among N watches on other paths',
     size: 300,
     needs: 'watch',
+    hasUpkeep: true,
     znodes: true,
     run: async ({ watch, idleWatch = watch }, { n, tree, own, fixture, measure }) => {
       await fixture.create(own, '');
@@ -172,7 +175,7 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'N watches on one path',
-    size: 30,
+    size: 60,
     needs: 'watch',
     per: 'event',
     run: async ({ watch }, { n, own, fixture, measure }) => {

@@ -15,6 +15,7 @@ export const METRICS = {
 } as const;
 export type Metric = keyof typeof METRICS;
 export type Samples = Partial<Record<Metric, Sample>>;
+export const entriesOf = (samples: Samples) => Object.entries(samples) as [Metric, Sample][];
 
 const IDLE_MS = 3_000;
 /** The share of the subtracted idle CPU time that counts as noise. */
@@ -51,6 +52,19 @@ export class Meter {
     if (clientCpuMs !== undefined) samples['client cpu'] = sample('client cpu', (clientCpuMs() - clientStartMs) * 1_000);
     const after = await this.counts();
     for (const metric of ['entries', 'requests', 'bytes'] as const) samples[metric] = sample(metric, after[metric] - before[metric]);
+    return samples;
+  }
+
+  /** Like `measure`, but subtracts the cost of an equally long pause, with a margin for its noise. */
+  async measureAboveUpkeep(work: () => Promise<unknown>, clientCpuMs?: () => number): Promise<Samples> {
+    const startMs = performance.now();
+    const samples = await this.measure(work, clientCpuMs);
+    const elapsedMs = performance.now() - startMs;
+    const upkeep = await this.measure(() => pause(elapsedMs), clientCpuMs);
+    for (const [metric, each] of entriesOf(samples)) {
+      const subtracted = (1 + IDLE_NOISE) * (upkeep[metric]?.total ?? 0);
+      samples[metric] = { ...each, total: Math.max(0, each.total - subtracted), resolution: each.resolution + subtracted };
+    }
     return samples;
   }
 

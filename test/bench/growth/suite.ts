@@ -8,7 +8,7 @@ import { Figures, type Suite, type SuiteContext } from '../suite';
 import { grpc, http, json } from './call-interfaces';
 import { CASES, fill, WAIT_MS_MAX, type Case, type Run } from './cases';
 import { cli, library, zooKeeper, type Connection, type Interface, type Operations } from './interfaces';
-import { Meter, METRICS, type Metric, type Samples } from './meter';
+import { entriesOf, Meter, METRICS, type Metric, type Samples } from './meter';
 import { withStage, type Stage } from './stage';
 import { GROWTH_MAX, growthOf, type Runs } from './verdict';
 
@@ -128,7 +128,8 @@ class Harness {
       return connection;
     };
     const measure: Run['measure'] = async (units, work) => {
-      for (const [metric, { total, resolution }] of entriesOf(await this.meter.measure(work, via.cpuMs))) {
+      const measured = await this.meter[subject.hasUpkeep === true ? 'measureAboveUpkeep' : 'measure'](work, via.cpuMs);
+      for (const [metric, { total, resolution }] of entriesOf(measured)) {
         const sum = samples[metric] ?? { total: 0, units: 0, resolution };
         samples[metric] = { total: sum.total + total, units: sum.units + units, resolution: Math.max(sum.resolution, resolution) };
       }
@@ -173,8 +174,6 @@ class Harness {
     });
   }
 }
-
-const entriesOf = (samples: Samples) => Object.entries(samples) as [Metric, NonNullable<Samples[Metric]>][];
 
 function record({ runs }: Cell, size: keyof Runs, samples: Samples): void {
   for (const [metric, sample] of entriesOf(samples)) {
