@@ -1,4 +1,4 @@
-import { BufferGcTrigger, startBufferGcTrigger } from './buffer-gc-trigger';
+import { BufferGcTrigger, countLogged, startBufferGcTrigger } from './buffer-gc-trigger';
 
 const MIB = 1024 * 1024;
 
@@ -54,3 +54,13 @@ test('this V8 version supports forced collections', async () => {
   while (leftBytes() >= 300 * MIB) await new Promise((resolve) => setTimeout(resolve, 5));
   expect(leftBytes()).toBeLessThan(300 * MIB);
 }, 30_000);
+
+test.each([
+  [MIB, 10],
+  [1_024, 0],
+])('40 MiB of log with values of %i bytes schedule %i minor collections', (valueBytes, collections) => {
+  const scheduled = jest.spyOn(globalThis, 'setImmediate');
+  for (let block = 0; block < 40; block += 1) countLogged(MIB, MIB / valueBytes);
+  expect(scheduled).toHaveBeenCalledTimes(collections);
+  scheduled.mockRestore();
+});

@@ -12,8 +12,14 @@ const POLL_INTERVAL_MS = 250;
 const GROWTH_SHARE = 1 / 16;
 const GROWTH_BYTES_MIN = 24 * MIB;
 const GROWTH_BYTES_MAX = 256 * MIB;
+/** Values count as large if this many bytes of log have fewer than `LARGE_ENTRIES_MAX` entries. */
+const MINOR_EVERY_BYTES = 4 * MIB;
+const LARGE_ENTRIES_MAX = 256;
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
+
+let collect: Collect | undefined;
+let logged = { bytes: 0, entries: 0 };
 
 /**
  * Forces garbage collection when buffer memory grows, so that unreachable buffers do not occupy memory that is needed for data.
@@ -61,9 +67,21 @@ export class BufferGcTrigger {
   }
 }
 
+/**
+ * Counts what is written to the log and applied. Large values allocate too few objects to cause a minor collection, so V8 would mark the
+ * whole heap to free their buffers. This function forces a minor one instead.
+ */
+export function countLogged(bytes: number, entries: number): void {
+  logged.bytes += bytes;
+  logged.entries += entries;
+  if (logged.bytes < MINOR_EVERY_BYTES) return;
+  if (logged.entries < LARGE_ENTRIES_MAX) setImmediate(() => collect?.({ type: 'minor' }));
+  logged = { bytes: 0, entries: 0 };
+}
+
 export function startBufferGcTrigger(): BufferGcTrigger {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as Collect;
+  collect = runInNewContext('gc') as Collect;
   setFlagsFromString('--no-expose-gc');
   return new BufferGcTrigger(Math.min(GROWTH_BYTES_MAX, Math.max(GROWTH_BYTES_MIN, processMemoryBytes() * GROWTH_SHARE)), collect);
 }

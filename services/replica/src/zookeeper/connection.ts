@@ -299,7 +299,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
         pings += 1;
         continue;
       }
-      writer ??= new ByteWriter(packets.leftBytes + size + REQUEST_GROWTH_BYTES * (1 + Math.floor((packets.leftBytes + size) / 64)));
+      writer ??= new ByteWriter(packets.leftBytes + size + REQUEST_GROWTH_BYTES * (1 + Math.floor(packets.leftBytes / 64)));
       isMalformed = !this.admission.admit(writer, size, nowMs, this.isReadOnly, !this.isReadOnly || this.sessionId !== 0);
       if (isMalformed) break;
       if (pending.headSource() >= ReplySource.here) this.sendLocalReplies();
