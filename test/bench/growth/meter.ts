@@ -9,8 +9,8 @@ export const METRICS = {
   entries: { unit: 'count', resolution: 4 },
   requests: { unit: 'count', resolution: 4 },
   bytes: { unit: 'B', resolution: 1_000 },
-  'server cpu': { unit: 'µs', resolution: 8_000 },
-  'client cpu': { unit: 'µs', resolution: 4_000 },
+  'server cpu': { unit: 'µs', resolution: 12_000 },
+  'client cpu': { unit: 'µs', resolution: 10_000 },
   'unrelated write': { unit: 'µs', resolution: 0 },
 } as const;
 export type Metric = keyof typeof METRICS;
