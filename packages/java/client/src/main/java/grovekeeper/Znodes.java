@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -208,7 +209,6 @@ public sealed class Znodes permits GroveClient {
             String path, UnaryOperator<byte[]> change, CreateOption[] options, LockGuard.Write write, Deadline deadline)
             throws InterruptedException {
         for (int conflicts = 0; ; conflicts++) {
-            long began = System.nanoTime();
             Node old;
             try {
                 var response = read(
@@ -226,8 +226,8 @@ public sealed class Znodes permits GroveClient {
                 return new Node(path, request.getData(), response.getStat());
             } catch (GroveException.BadVersion conflict) {
                 // The next read sees the conflicting write, because the error has reported its zxid.
-                // A random pause of some round trips keeps several clients from conflicting again.
-                long pause = Math.min(Deadline.TICK, (System.nanoTime() - began) << Math.min(2 * conflicts + 1, 9));
+                // A random pause, whose limit quadruples up to a second, keeps the clients from conflicting again.
+                long pause = TimeUnit.MILLISECONDS.toNanos(Math.min(1_000, 4L << Math.min(2 * conflicts, 8)));
                 deadline.sleep(ThreadLocalRandom.current().nextLong(pause + 1));
             }
         }
