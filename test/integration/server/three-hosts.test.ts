@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
+import { readExamples } from '../../docs/examples';
 
-const page = readFileSync(join(repositoryRoot, 'docs/operations/installation.md'), 'utf8');
-const section = page.slice(page.indexOf('## Start a cluster'), page.indexOf('### Without TLS'));
-const [createCertificates, startReplica, initialize, addApplication] = [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block]) => block);
+const examples = readExamples('docs/operations/installation.md');
+const step = (title: string): string | undefined => examples.find(({ heading }) => heading === title)?.code;
 
 /** Each host has its own network namespace, and its own directories in place of /etc/grove and /var/lib/grove. */
 const script = `
@@ -46,7 +46,7 @@ const script = `
   report again grove init
   report application bash -ec "$ADD_APPLICATION"
   billing=grove-tls/clients/billing
-  report own grove --tls-cert $billing/client.crt --tls-key $billing/client.key create /billing/a
+  report own bash -ec "$CONNECT"
   report other grove --tls-cert $billing/client.crt --tls-key $billing/client.key create /other
   report anonymous env -u GROVE_TLS_CERT -u GROVE_TLS_KEY grove get /billing
   report log grove log /zookeeper/access
@@ -69,10 +69,11 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link', 'add', 'l
       PATH: process.env['PATH'],
       NODE: process.execPath,
       SERVICES: join(repositoryRoot, 'services'),
-      CREATE_CERTIFICATES: createCertificates,
-      START_REPLICA: startReplica,
-      INITIALIZE: initialize,
-      ADD_APPLICATION: addApplication,
+      CREATE_CERTIFICATES: step('1. Create the certificates'),
+      START_REPLICA: step('Without systemd'),
+      INITIALIZE: step('3. Initialize the cluster'),
+      ADD_APPLICATION: step('4. Add an application'),
+      CONNECT: step('5. Connect as the application'),
     };
     const options = { cwd, env, encoding: 'utf8', timeout: 170_000, killSignal: 'SIGKILL' } as const;
     const { stdout } = spawnSync('unshare', [...isolated, 'bash', '-euc', `exec 2>&1\n${script}`], options);
@@ -86,7 +87,7 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link', 'add', 'l
       /^init: 0 initialized cluster /,
       /^again: 0 .*already exists; nothing was changed$/,
       /^application: 0 /,
-      /^own: 0 /,
+      /^own: 0 .* world$/,
       /^other: 1 .*NOAUTH/,
       /^anonymous: 1 /,
       /^log: 0 /,
