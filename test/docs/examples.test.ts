@@ -200,11 +200,10 @@ describe('procedures in the manual', () => {
     async () => {
       const { basePort, endpoints } = await reservePorts(1);
       const digest = createHash('sha1').update('admin:PASSWORD').digest('base64');
-      const save = stepsOf(procedures.save).map((code) =>
-        code.replace(/^export GROVE_ENDPOINTS=.*/m, '').replace('--dir /backup', '--dir backup'),
-      );
+      const save = stepsOf(procedures.save).map((code) => code.replace('--dir /backup', '--dir backup'));
       const steps = [
         inBackground(`export GROVE_SUPERUSER_DIGEST=admin:${digest}\ngrove start --replicas 1`, basePort),
+        'export GROVE_AUTH=digest:admin:PASSWORD',
         'mkdir backup',
         'grove --timeout 60 create /app saved',
         ...save,
