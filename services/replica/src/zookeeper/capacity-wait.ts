@@ -1,3 +1,5 @@
+import type { ZooKeeperConnection } from './connection';
+
 /** Interval between capacity checks. */
 const RETRY_MS = 100;
 
@@ -9,12 +11,14 @@ export class CapacityWait {
   private timer: NodeJS.Timeout | null = null;
   private untilMs = 0;
 
-  constructor(
-    /** Retries the write. */
-    private readonly retry: () => void,
-    private readonly giveUp: () => void,
-  ) {}
+  constructor(private readonly connection: ZooKeeperConnection) {}
 
+  /** True if the current request has been delayed, and must be processed again. */
+  get holdsRequest(): boolean {
+    return this.untilMs !== 0;
+  }
+
+  /** True until the next retry. */
   get isWaiting(): boolean {
     return this.timer !== null;
   }
@@ -24,20 +28,18 @@ export class CapacityWait {
    * that the wait ends before the client gives up. A client reconnects after two thirds of the timeout without a response, and one third
    * may already have passed when the wait starts.
    */
-  wait(nowMs: number, timeoutMs: number): void {
+  wait(nowMs: number): void {
+    const { connection } = this;
     if (this.timer !== null) return;
-    if (this.untilMs === 0) this.untilMs = nowMs + timeoutMs / 3;
+    if (this.untilMs === 0) this.untilMs = nowMs + Math.max(connection.timeoutMs, connection.host.startMs) / 3;
     const isOver = nowMs >= this.untilMs;
     // Always continue from a timer, never synchronously, because the caller is in the middle of processing input.
-    this.timer = setTimeout(
-      () => {
-        this.timer = null;
-        if (isOver) this.giveUp();
-        else this.retry();
-      },
-      isOver ? 0 : RETRY_MS,
-    );
-    this.timer.unref();
+    const retry = (): void => {
+      this.timer = null;
+      if (isOver) connection.disconnect();
+      else connection.reader.resume();
+    };
+    this.timer = setTimeout(retry, isOver ? 0 : RETRY_MS).unref();
   }
 
   /** Cancels the wait because capacity is available or the connection has closed. */

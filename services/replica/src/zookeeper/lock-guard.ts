@@ -1,9 +1,13 @@
 import type { DiagnosisApi } from '@grove/engine';
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, SessionRequestBuilder, encodeOperation } from '@grove/wire';
 import type { JuteWriter } from '@grove/zookeeper-wire';
 import { inActiveScope } from '../process/fault-scope';
+import type { ZooKeeperConnection } from './connection';
 import { findIgnoredLock, isForeignLockNode, type IgnoredLock } from './ignored-lock';
+import { ReplySource } from './pending-replies';
 
+/** The type of the pending request that undoes a create. No opcode has this value. */
+export const UNDO = -1_000;
 /** The shortest time between a connection's refusals. Curator's LeaderSelector with `autoRequeue` retries without any pause. */
 const REFUSAL_INTERVAL_MS = 100;
 /** Offsets in a reply to a create: its error code, and the end of its header, which the path follows. */
@@ -14,13 +18,6 @@ interface Unchecked {
   readonly znode: string;
   /** The position of the create's reply in the output. Absent if an earlier connection has created the znode. */
   readonly reply?: readonly [start: number, end: number];
-}
-
-interface GuardedConnection {
-  /** Deletes the znode as a write of the session, and passes the result to `onUndone`. */
-  undo(ignored: IgnoredLock): void;
-  /** Called when the output may be sent again. */
-  release(): void;
 }
 
 /**
@@ -36,9 +33,9 @@ export class LockGuard {
   private refusedAtMs = -Infinity;
 
   constructor(
+    private readonly connection: ZooKeeperConnection,
     private readonly tree: DiagnosisApi,
     private readonly output: JuteWriter,
-    private readonly connection: GuardedConnection,
   ) {}
 
   get holdsOutput(): boolean {
@@ -86,8 +83,21 @@ export class LockGuard {
     this.unchecked = [];
     this.undosInFlight += refused.length;
     if (refused.length > 0) this.pause();
-    for (const ignored of refused) this.connection.undo(ignored);
-    this.connection.release();
+    for (const ignored of refused) this.undo(ignored);
+    this.connection.output.release();
+  }
+
+  /** Deletes the znode as a write of the session. The result is passed to `onUndone`. */
+  private undo(ignored: IgnoredLock): void {
+    const { pending, stream, host, caller, reader } = this.connection;
+    if (stream === null) return;
+    host.reportIgnoredLock?.(ignored, caller.address ?? '');
+    // No request may be queued behind a membership change. The client's next connection undoes the create.
+    if (reader.admission.change !== null) return this.connection.disconnect();
+    const request = new SessionRequestBuilder();
+    request.request(pending.nextId, 0, 0, 0, encodeOperation({ type: 'delete', path: ignored.znode, version: null }));
+    pending.push(0, UNDO, ReplySource.engine, 0, 0, host.nowMs(), null);
+    stream.receive(request.take());
   }
 
   private replaceWithError(start: number, end: number): void {
@@ -103,7 +113,7 @@ export class LockGuard {
     this.isPausing = true;
     const resume = (): void => {
       this.isPausing = false;
-      this.connection.release();
+      this.connection.output.release();
     };
     setTimeout(inActiveScope(resume), waitMs).unref();
   }

@@ -220,8 +220,3 @@ function started(reader: ByteReader): StartedSession {
   }
   return { sessionId, secret, timeoutMs, zxid, readOnly };
 }
-
-/** Returns true if the error code means that the requested session no longer exists. */
-export function isSessionGone(code: number): boolean {
-  return code === ErrorCode.SESSIONEXPIRED;
-}

@@ -15,10 +15,11 @@ import { noticeResponse, portNotice } from '../process/port-notice';
 import { RefusalLog } from '../process/refusal-log';
 import { aheadClientReporter } from './ahead-clients';
 import { parseMembers, zooKeeperConfig } from './config-text';
-import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
+import { ZooKeeperConnection } from './connection';
 import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import type { SuspendableListener } from './gated-port';
+import { OUTSTANDING_MAX } from './request-reader';
 import { ServerFacts } from './server-facts';
 import { ShownSessionIds } from './shown-session-ids';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
@@ -191,7 +192,7 @@ export class ZooKeeperServer {
         clearTimeout(timer);
         resolve();
       });
-      for (const connection of this.connections) connection.close();
+      for (const connection of this.connections) connection.disconnect();
     });
   }
 
