@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Import rules. Services import packages, and packages import lower-level packages. Pure code (deterministic code without I/O, which the
  * simulator runs) imports no Node module.
@@ -8,7 +9,9 @@ const { layouts } = require('./folder-order.cjs');
 
 /** Most rules do not apply to test files. */
 const notTests = '[.]test[.]ts$';
+/** @type {(names: string[]) => string} */
 const sourceOf = (names) => `^packages/(${names.join('|')})/src/`;
+/** @type {(text: string) => string} */
 const escape = (text) => text.replace(/[/.]/g, '[$&]');
 const everyPackage = [
   'raft',
@@ -106,10 +109,10 @@ module.exports = {
     },
     ...purePackages.map((name) => ({
       name: `imports-of-${name}`,
-      comment: `packages/${name} may import: ${allowedImports[name].join(', ') || 'nothing'}.`,
+      comment: `packages/${name} may import: ${allowedImports[name]?.join(', ') || 'nothing'}.`,
       severity: 'error',
       from: { path: sourceOf([name]), pathNot: notTests },
-      to: { path: sourceOf(everyPackage.filter((other) => other !== name && !allowedImports[name].includes(other))) },
+      to: { path: sourceOf(everyPackage.filter((other) => other !== name && !allowedImports[name]?.includes(other))) },
     })),
     ...layouts.flatMap(({ source, order, shared }) =>
       order.map((directory, position) => ({

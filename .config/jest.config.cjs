@@ -1,3 +1,4 @@
+// @ts-check
 /** One jest project for each group of files in jest/projects.cjs. Packages resolve to their sources. */
 const { join } = require('node:path');
 const { projectOf, testFiles } = require('./jest/projects.cjs');
@@ -28,6 +29,7 @@ const shared = {
 
 const withoutReplicas = ['unit', 'thorough', 'simulation', 'planted'];
 const codeCache = ['--require', join(rootDir, 'test', 'cluster', 'code-cache.cjs')];
+/** @type {(text: string) => string} */
 const escape = (text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 /** @param {string} name */

@@ -1,7 +1,11 @@
+// @ts-check
 /** The pure packages: deterministic code without I/O, which the simulator runs. ESLint and dependency-cruiser both read this list. */
 exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'subtree', 'wire', 'zookeeper-wire'];
 
-/** The packages that each pure package may import. */
+/**
+ * The packages that each pure package may import.
+ * @type {Record<string, string[]>}
+ */
 exports.allowedImports = {
   raft: [],
   wire: [],

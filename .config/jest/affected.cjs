@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * The tests that a change can affect although they do not import the changed file, because they start it as a program or read it.
  * `npm run test:quick` uses the first row whose `paths` match the start of the file's path. `tests` are prefixes of paths in test/.

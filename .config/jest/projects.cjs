@@ -1,3 +1,4 @@
+// @ts-check
 /** Assigns every test file to one jest project. tiers.cjs groups the projects into tiers. Paths are relative to the repository. */
 const { readdirSync } = require('node:fs');
 const { join } = require('node:path');
@@ -88,8 +89,8 @@ const namedFiles = {
  * @returns {string}
  */
 function projectOf(file) {
-  const named = Object.keys(namedFiles).find((project) => namedFiles[project].some((name) => file === `test/${name}.test.ts`));
-  if (named !== undefined) return named;
+  const named = Object.entries(namedFiles).find(([, names]) => names.some((name) => file === `test/${name}.test.ts`));
+  if (named !== undefined) return named[0];
   if (file.startsWith('test/kubernetes/')) return 'kubernetes';
   if (file.startsWith('test/') && !withoutCluster.some((directory) => file.startsWith(`test/${directory}/`))) return 'cluster';
   // Only slow files have a recorded duration.

@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, which a replica process executes, and the bundles
  * that it loads. See services/replica/DESIGN.md. Also bundles the CLI into `services/cli/dist/grove.js` and its chunks. See .config/DESIGN.md.
@@ -69,11 +70,10 @@ export async function bundleReplica(outfile, entry = join(replica, 'src', 'main.
     write: false,
   });
   const inputs = await Promise.all([...separate].map(([name, path]) => bundleReplica(join(dirname(outfile), name), path)));
+  const text = textOf(outputFiles);
   // Written last, because its modification time tells whether all bundles are current.
   mkdirSync(dirname(outfile), { recursive: true });
-  writeFileSync(outfile, await compact(restoreConstants(outputFiles[0].text)), {
-    mode: outputFiles[0].text.startsWith('#!') ? 0o755 : 0o644,
-  });
+  writeFileSync(outfile, await compact(restoreConstants(text)), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
   return [...Object.keys(metafile.inputs), ...inputs.flat()];
 }
 
@@ -102,6 +102,7 @@ export async function bundleCli(outfile) {
   });
   const { platform, target } = bundleOptions();
   const chunks = outputFiles.map(async ({ path, text }) => {
+    /** @type {import('esbuild').TransformOptions} */
     const options = { platform, target, format: 'cjs', supported: { 'dynamic-import': false }, banner: '"use strict";' };
     return { path, code: (await transform(keepSourceComments(text), options)).code };
   });
@@ -111,8 +112,13 @@ export async function bundleCli(outfile) {
   for (const { path, code } of converted) writeFileSync(path, code);
   // Written last, because its modification time tells whether all chunks are current.
   const launcher = await build({ ...bundleOptions(), entryPoints: [join(source, 'launcher', 'launch.ts')], outfile, write: false });
-  writeFileSync(outfile, launcher.outputFiles[0].text);
+  writeFileSync(outfile, textOf(launcher.outputFiles));
   return Object.keys(metafile.inputs);
+}
+
+/** @type {(outputFiles: import('esbuild').OutputFile[]) => string} */
+function textOf(outputFiles) {
+  return outputFiles.map(({ text }) => text).join('');
 }
 
 /**
@@ -151,6 +157,7 @@ function restoreConstants(text) {
   /**
    * The names of the `let` variables in the current source file. Null if the file belongs to a library, whose declarations are left
    * unchanged.
+   * @type {string[] | null}
    */
   let variables = null;
   return text
@@ -166,13 +173,14 @@ function restoreConstants(text) {
     .join('\n');
 }
 
+/** @type {(source: string) => string[]} */
 function variablesOf(source) {
   return readFileSync(join(repositoryRoot, source), 'utf8').match(/(?<=^(?:export )?let )\w+/gm) ?? [];
 }
 
 /** Returns the esbuild options shared by all bundles. */
 export function bundleOptions() {
-  return {
+  return /** @type {const} */ ({
     bundle: true,
     platform: 'node',
     target: 'node20',
@@ -180,7 +188,7 @@ export function bundleOptions() {
     // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
     alias: sourceAliases(),
     logLevel: 'warning',
-  };
+  });
 }
 
 /**
@@ -192,7 +200,8 @@ function newestInput(bundle) {
   const directories = [...packages().map((name) => join(repositoryRoot, 'packages', name, 'dist')), dirname(bundle)];
   const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];
   for (const directory of directories) {
-    for (const name of readdirSync(directory, { recursive: true })) if (name.endsWith('.js')) files.push(join(directory, name));
+    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
+      if (name.endsWith('.js')) files.push(join(directory, name));
   }
   return Math.max(...files.filter((file) => file !== bundle).map((file) => statSync(file).mtimeMs));
 }

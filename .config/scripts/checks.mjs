@@ -1,3 +1,4 @@
+// @ts-check
 /** The checks that need no replica: formatting, types, lint rules and generated files. None changes a tracked file. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -49,8 +50,8 @@ const checks = [
     paths: ['.', '!.grove'],
   },
   {
-    name: 'type check of sources and tests (tsc)',
-    inputs: /^(?!packages\/console\/page\/).*[.](ts|proto)$/,
+    name: 'type check of sources, tests and scripts (tsc)',
+    inputs: /^(?!packages\/console\/page\/).*[.](ts|[cm]js|proto)$/,
     command: node(compiler, '-p', '.config/tsconfig.everything.json'),
   },
   {
@@ -141,21 +142,23 @@ function narrowProgram(files) {
  */
 export async function runChecks(selected, { maySkip, jobs = 2, signal }) {
   const waiting = [...selected];
+  /** @type {CheckResult[]} */
   const results = [];
   const runInTurn = async () => {
     for (let check = waiting.shift(); check !== undefined; check = waiting.shift()) {
-      const { name, command, env } = check;
+      const { name, env } = check;
+      const [file = '', ...args] = check.command;
       console.log(`── ${name}`);
       const startedAt = performance.now();
       const code = await new Promise((resolve) => {
-        const options = { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env }, signal };
-        spawn(command[0], command.slice(1), options)
+        spawn(file, args, { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env }, signal })
           .once('exit', resolve)
           .once('error', (error) => resolve(signal?.aborted === true ? null : console.error(error.message)));
       });
       const outcome = code === 0 ? 'ok' : code === toolMissingExitCode && maySkip ? 'skipped' : 'FAILED';
-      results.push({ name, outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
-      console.log(results.at(-1).line);
+      const line = `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s`;
+      results.push({ name, outcome, line });
+      console.log(line);
     }
   };
   await Promise.all(Array.from({ length: jobs }, runInTurn));

@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * `npm run fix`: regenerates code and reference pages, applies lint fixes and formats files in place.
  *
@@ -38,7 +39,7 @@ if (process.argv.includes('--accept-proto')) {
 }
 
 let failed = 0;
-for (const [command, ...args] of steps) {
+for (const [command = '', ...args] of steps) {
   const { status } = spawnSync(command, args, { cwd: repositoryRoot, stdio: 'inherit' });
   if (status !== 0 && status !== toolMissingExitCode) failed += 1;
 }

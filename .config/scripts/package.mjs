@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Builds the installable packages: `dist/grove` (client, CLI and replica, packed with the root package.json) and `dist/client` (the client
  * alone). npm runs this as `prepare`, so `npm pack`, `npm publish` and an install from a git URL give the same result.
@@ -21,8 +22,14 @@ const target = join(root, 'dist', 'grove');
 const clientTarget = join(root, 'dist', 'client');
 const external = Object.keys(rootPackage.dependencies);
 
-/** The export statements of the entry points, used for both the JavaScript and the type declarations. */
+/**
+ * The export statements of an entry point, used for both the JavaScript and the type declarations. `from` locates a workspace package.
+ * @typedef {(from: (name: string) => string) => string} Statements
+ */
+
+/** @type {Statements} */
 const exportClient = (from) => `export * from '${from('client')}';\nexport * from '${from('recipes')}';\n`;
+/** @type {Statements} */
 const exportLocal = (from) =>
   `export { startCluster, startReplica, StartError } from '${from('local-cluster')}';
 export type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from '${from('local-cluster')}';
@@ -34,16 +41,20 @@ async function main() {
   await ensureCompiled('packages/recipes', 'packages/local-cluster');
   for (const directory of [target, clientTarget]) rmSync(directory, { recursive: true, force: true });
 
+  /** @type {Set<string>} */
   const inputs = new Set();
+  /** @type {(file: string, input: import('esbuild').BuildOptions) => Promise<string[]>} */
   const bundle = async (file, input) => {
     const { metafile } = await build({ ...bundleOptions(), ...input, outfile: file, external, metafile: true });
     for (const path of Object.keys(metafile.inputs)) inputs.add(path);
     return Object.keys(metafile.inputs);
   };
+  /** @type {(...statements: Statements[]) => import('esbuild').BuildOptions} */
   const exporting = (...statements) => ({
     ...libraryOptions,
     stdin: { contents: statements.map((statement) => statement((name) => `@grove/${name}`)).join(''), resolveDir: root, loader: 'ts' },
   });
+  /** @param {string[]} path */
   const from = (...path) => ({ entryPoints: [join(root, ...path)] });
 
   await bundle(join(target, 'index.js'), exporting(exportClient, exportLocal));
@@ -80,6 +91,7 @@ async function main() {
 
 /** Copies the scripts that the replica loads at run time from its own directory. */
 function copyPrograms() {
+  /** @param {string[]} path */
   const copy = (...path) => cpSync(join(root, 'services', ...path), join(target, ...path), { recursive: true });
   copy('replica', 'check-native.cjs');
   for (const name of readdirSync(join(root, 'services', 'replica', 'native'))) {
@@ -104,11 +116,14 @@ function copyBinding() {
   for (const platform of ['linux-x64', 'linux-arm64']) unpackBinary(to, platform);
 }
 
-/** Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths. */
+/**
+ * Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths.
+ * @type {(targetDir: string, packages: string[], ...statements: Statements[]) => void}
+ */
 function copyTypes(targetDir, packages, ...statements) {
   for (const name of packages) {
     const source = join(root, 'packages', name, 'dist');
-    for (const file of readdirSync(source, { recursive: true })) {
+    for (const file of readdirSync(source, { recursive: true, encoding: 'utf8' })) {
       if (!file.endsWith('.d.ts') || file.startsWith('testing')) continue;
       const to = join(targetDir, 'types', name, file);
       const text = readFileSync(join(source, file), 'utf8')
@@ -121,6 +136,7 @@ function copyTypes(targetDir, packages, ...statements) {
   writeFileSync(join(targetDir, 'types', 'index.d.ts'), statements.map((statement) => statement((name) => `./${name}/index`)).join(''));
 }
 
+/** @type {(from: string, to: string) => string} */
 function importPath(from, to) {
   const path = relative(from, to).replaceAll('\\', '/');
   return path.startsWith('.') ? path : `./${path}`;
@@ -150,6 +166,7 @@ function writeClientPackage() {
   );
 }
 
+/** @type {(file: string, value: unknown) => void} */
 function writeJson(file, value) {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);

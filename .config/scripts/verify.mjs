@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
  * does not change any tracked file.

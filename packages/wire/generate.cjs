@@ -1,3 +1,4 @@
+// @ts-check
 'use strict';
 /**
  * Generates two things from proto/: src/generated/, which every build also updates, and the committed descriptors of the client protocol.

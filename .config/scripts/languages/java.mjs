@@ -1,3 +1,4 @@
+// @ts-check
 /** The checks for Java code. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, rmSync } from 'node:fs';

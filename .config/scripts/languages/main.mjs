@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python|rust`.
  * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
@@ -22,14 +23,14 @@ import * as rust from './rust.mjs';
  * @param {Step} step
  * @returns {boolean} True if the step succeeded.
  */
-function run({ command: [file, ...args], directory = repositoryRoot, mustBeSilent = false }) {
+function run({ command: [file = '', ...args], directory = repositoryRoot, mustBeSilent = false }) {
   const { status, stdout, stderr, error } = spawnSync(file, args, { cwd: directory, encoding: 'utf8' });
   if (status === 0 && !(mustBeSilent && stdout !== '')) return true;
   console.error(`\`${[file, ...args].join(' ')}\` failed:\n${error?.message ?? stdout + stderr}`);
   return false;
 }
 
-const language = { go, java, python, rust }[process.argv[2]];
+const language = { go, java, python, rust }[process.argv[2] ?? ''];
 if (language === undefined) throw new Error('Usage: main.mjs go|java|python|rust [--fix]');
 const missing = language.missingTool();
 if (missing !== null) {

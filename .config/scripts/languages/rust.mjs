@@ -1,3 +1,4 @@
+// @ts-check
 /** The checks and fixes for the Rust example. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

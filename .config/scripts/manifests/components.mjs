@@ -1,10 +1,14 @@
+// @ts-check
 /** Builds each Kustomize component from the difference that a chart value makes. */
 import { placeholderNamespace, render } from './render.mjs';
 import { patchBetween } from './strategic-merge.mjs';
 
 export const backupSettings = ['backup.enabled=true'];
 
-/** Components are compared with the backup enabled, so that they also patch its CronJob. */
+/**
+ * Components are compared with the backup enabled, so that they also patch its CronJob.
+ * @type {Record<string, { setting: string, baseline?: string[] }>}
+ */
 const components = {
   zookeeper: { setting: 'zookeeper.enabled=true' },
   'backup-alert': { setting: 'settings.scheduled-backup-max-age-hours=26', baseline: [] },
@@ -53,7 +57,8 @@ const counterpart = (objects, { kind, metadata }) => objects.find((each) => each
 /** @returns {Generator<[path: string, documents: object[]]>} */
 export function* componentFiles() {
   for (const [name, { setting, baseline = backupSettings }] of Object.entries(components)) {
-    const [before, after] = [baseline, [...baseline, setting]].map(objectsOf);
+    const before = objectsOf(baseline);
+    const after = objectsOf([...baseline, setting]);
     const added = [];
     const patches = [];
     for (const object of after) {

@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Generates the Kustomize manifests in deploy/kubernetes from the Helm chart, and the chart's copies of files outside its directory.
  * With `--check`, fails if a file is out of date instead.
@@ -30,7 +31,7 @@ function write(path, text) {
 /** @type {(path: string, documents: readonly object[]) => void} */
 function writeManifest(path, documents) {
   // Kubernetes reads YAML 1.1, in which more strings need quotes.
-  const options = { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 };
+  const options = /** @type {const} */ ({ version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 });
   const text = documents.map((document) => stringify(document, options)).join('---\n');
   write(`deploy/kubernetes/${path}`, `# Generated from deploy/helm/grove by \`npm run fix\`. See docs/operations/kustomize.md.\n${text}`);
 }

@@ -1,3 +1,4 @@
+// @ts-check
 /** Renders the Helm chart as the source of the Kustomize manifests. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -6,7 +7,8 @@ import { repositoryRoot } from '../setup.mjs';
 
 /**
  * @typedef {{ name: string, namespace?: string, labels: Record<string, string>, annotations?: Record<string, string> }} Metadata
- * @typedef {{ apiVersion: string, kind: string, metadata: Metadata, spec?: Record<string, unknown>, subjects?: { namespace?: string }[] }} KubernetesObject
+ * @typedef {{ dnsNames?: string[], isCA?: boolean, jobTemplate?: { metadata: Metadata }, groups?: { rules: { expr: string }[] }[] }} Spec
+ * @typedef {{ apiVersion: string, kind: string, metadata: Metadata, spec?: Spec, subjects?: { namespace?: string }[] }} KubernetesObject
  * @typedef {{ template: string, object: KubernetesObject }} Rendered
  */
 
@@ -34,7 +36,7 @@ function withoutRelease(object) {
   delete object.metadata.labels['app.kubernetes.io/managed-by'];
   delete object.spec?.jobTemplate?.metadata.labels['app.kubernetes.io/managed-by'];
   for (const subject of object.subjects ?? []) delete subject.namespace;
-  for (const rule of object.kind === 'PrometheusRule' ? object.spec.groups.flatMap(({ rules }) => rules) : [])
+  for (const rule of object.spec?.groups?.flatMap(({ rules }) => rules) ?? [])
     rule.expr = rule.expr.replace(`"namespace", "${placeholderNamespace}"`, '"namespace", ""');
   return object;
 }

@@ -1,5 +1,8 @@
+// @ts-check
 /** Computes the strategic merge patch that turns one Kubernetes object into another. */
 import { isDeepStrictEqual } from 'node:util';
+
+/** @typedef {Record<string, unknown>} Item */
 
 /** The fields that identify a list item, in order of precedence. */
 const mergeKeys = ['mountPath', 'containerPort', 'port', 'name'];
@@ -13,13 +16,14 @@ function isRecord(value) {
 }
 
 /**
- * @param {readonly unknown[]} before
- * @param {readonly unknown[]} after
+ * @param {readonly Item[]} before
+ * @param {readonly Item[]} after
  * @returns {unknown[]}
  */
 function listPatch(before, after) {
   const key = mergeKeys.find((each) => [...before, ...after].every((item) => isRecord(item) && each in item));
   if (key === undefined) throw new Error(`cannot merge a list without a key: ${JSON.stringify(after)}`);
+  /** @type {(list: readonly Item[], item: Item) => Item | undefined} */
   const counterpart = (list, item) => list.find((each) => each[key] === item[key]);
   const changed = after.flatMap((item) => {
     const patch = patchBetween(counterpart(before, item), item);

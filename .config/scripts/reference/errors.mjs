@@ -1,3 +1,4 @@
+// @ts-check
 import { code, page, table } from './markdown.mjs';
 
 /** The causes that have no fixed message. */
@@ -10,10 +11,16 @@ const OTHER_CAUSES = {
   CONNECT_TIMEOUT: 'TypeScript only: no replica opened a session in time',
 };
 
+/**
+ * @param {NodeJS.Require} load Loads a module by its path in the repository.
+ * @param {(path: string) => string} read
+ * @returns {string}
+ */
 export function errorsPage(load, read) {
   const { CauseMessage, ErrorCode, GrpcStatus, grpcStatusOf } = load('packages/wire');
   const { root } = load('node_modules/protobufjs').parse(read('proto/grove/v1/coordination.proto'), { alternateCommentMode: true });
   const { values, comments } = root.lookupEnum('grove.v1.ErrorCode');
+  /** @type {(names: Record<string, number>, number: number) => string | undefined} */
   const nameOf = (names, number) => Object.keys(names).find((name) => names[name] === number);
   const rows = Object.entries(values)
     .filter(([, number]) => number !== ErrorCode.OK)

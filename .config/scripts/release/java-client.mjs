@@ -1,3 +1,4 @@
+// @ts-check
 /** Builds the jar, sources jar and POM of each Java module, and their parent POM. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +17,8 @@ const omitted = /annotations$|\/(jspecify|jsr305|listenablefuture|grpc-context)$
 
 /** @type {(...path: string[]) => string} */
 const read = (...path) => readFileSync(join(root, ...path), 'utf8');
-/** @type {(xml: string, name: string) => string | undefined} */
-const element = (xml, name) => new RegExp(`<${name}>([^]*?)</${name}>`).exec(xml)?.[1];
+/** @type {(xml: string, name: string) => string} */
+const element = (xml, name) => new RegExp(`<${name}>([^]*?)</${name}>`).exec(xml)?.[1] ?? '';
 
 /** @type {(output: string, modified: Date) => Promise<import('./sbom.mjs').Artifact[]>} */
 export async function packJavaClient(output, modified) {
@@ -35,7 +36,7 @@ export async function packJavaClient(output, modified) {
     writeFileSync(join(output, file), readFileSync(join(root, source)));
     return { file, dependencies };
   };
-  const modules = Array.from(element(read('pom.xml'), 'modules').matchAll(/<module>(.+)<\/module>/g), ([, name]) => name);
+  const modules = Array.from(element(read('pom.xml'), 'modules').matchAll(/<module>(.+)<\/module>/g), ([, name = '']) => name);
   return [
     ship('pom.xml', `grove-java-${version}.pom`),
     ...modules.flatMap((module) => {
@@ -57,7 +58,7 @@ export async function packJavaClient(output, modified) {
  */
 function resolved(module) {
   const lines = read(module, dependencyList).matchAll(/^ +([^:\s]+):([^:]+):jar:([^:]+):/gm);
-  return Array.from(lines, ([, group, artifact, version]) => ({ name: `${group}/${artifact}`, version }));
+  return Array.from(lines, ([, group, artifact, version = '']) => ({ name: `${group}/${artifact}`, version }));
 }
 
 /**
@@ -68,7 +69,7 @@ function clientLibraries() {
   const file = 'client/src/main/resources/META-INF/THIRD-PARTY-NOTICES';
   // grpc-netty-shaded vendors Netty.
   return [...resolved('client').filter(({ name }) => !omitted.test(name)), { name: 'io.netty/netty-codec-http2' }].map((library) => {
-    const [group] = library.name.split('/');
+    const [group = ''] = library.name.split('/');
     if (group !== 'org.slf4j' && !read(file).includes(`(${group})`)) {
       throw new SetupError(`packages/java/${file} does not mention ${library.name}. Add its notice, and its classes to the jar's filter.`);
     }
@@ -86,5 +87,5 @@ function declaredDependencies(module) {
     .map((xml) => `${element(xml, 'groupId')}/${element(xml, 'artifactId')}`);
   return resolved(module)
     .filter(({ name }) => declared.includes(name))
-    .map((library) => ({ ...library, ecosystem: 'maven', license: requirementLicense(library.name.split('/')[0]) }));
+    .map((library) => ({ ...library, ecosystem: 'maven', license: requirementLicense(library.name.split('/')[0] ?? '') }));
 }

@@ -1,3 +1,4 @@
+// @ts-check
 /** The licenses of the libraries that go.mod, pyproject.toml and pom.xml require. None of these files records them. */
 import { SetupError } from '../setup.mjs';
 
@@ -25,6 +26,7 @@ const licenses = new Map([
 
 /** @type {(name: string) => string} */
 export function requirementLicense(name) {
-  if (licenses.has(name)) return licenses.get(name);
+  const license = licenses.get(name);
+  if (license !== undefined) return license;
   throw new SetupError(`The license of ${name} is unknown. Add it to .config/scripts/release/requirement-licenses.mjs.`);
 }

@@ -1,3 +1,4 @@
+// @ts-check
 /** Checks the files that repeat the version in package.json. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

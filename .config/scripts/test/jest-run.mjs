@@ -1,3 +1,4 @@
+// @ts-check
 /** Runs test files with jest and interprets the results. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -112,6 +113,6 @@ function runJest(args, resultFile, { node, signal }) {
 function describeFailure(file, test, failureMessage) {
   const message = stripVTControlCharacters(failureMessage);
   const line = /^:\d+/.exec(message.split(file)[1] ?? '')?.[0] ?? '';
-  const [cause] = message.replace(/^Error: expect\(.*\n/, '').split(/\n\s+at /);
+  const [cause = ''] = message.replace(/^Error: expect\(.*\n/, '').split(/\n\s+at /);
   return `${file}${line}: ${test} (${cause.replace(/\s+/g, ' ').trim().slice(0, 300)})`;
 }

@@ -1,9 +1,11 @@
+// @ts-check
 'use strict';
 /**
  * What the generated codecs need to know beyond proto/. A message of grove.peer.v1 is named `peer.Message`. A field is named
  * `Message.field`; `Message.*` names all of its fields.
  */
 
+/** @type {(message: string, ...fields: string[]) => string[]} */
 const fieldsOf = (message, ...fields) => fields.map((field) => `${message}.${field}`);
 
 /** The methods whose request and response get a codec, together with the messages that these contain. See also `lastOccurrenceOnly`. */
