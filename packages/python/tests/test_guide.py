@@ -16,7 +16,8 @@ from grovekeeper.testing import Replica
 
 GUIDE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "python.md"
 EXAMPLES = re.findall(r"^```python\n(.*?)^```", GUIDE.read_text("utf-8"), re.DOTALL | re.MULTILINE)
-SERVICE = EXAMPLES.pop(1)  # The second example is the complete service, whose output varies.
+SECURE = EXAMPLES.pop(1)  # The second example needs a secure cluster, so only its types are checked.
+SERVICE = EXAMPLES.pop(1)  # The third example is the complete service, whose output varies.
 
 
 @pytest.fixture(autouse=True)
@@ -56,7 +57,7 @@ async def read(client: grovekeeper.aio.Client) -> None:
 @pytest.mark.parametrize("checker", ["mypy", "pyright"])
 def test_the_examples_and_multi_results_pass_type_checks(checker: str, tmp_path: Path) -> None:
     prelude = "import grovekeeper\nfrom grovekeeper import op\nclient = grovekeeper.connect()\n"
-    for number, example in enumerate([SERVICE, *(prelude + each for each in [*EXAMPLES, MULTI_RESULTS])]):
+    for number, example in enumerate([SERVICE, *(prelude + each for each in [SECURE, *EXAMPLES, MULTI_RESULTS])]):
         (tmp_path / f"example_{number}.py").write_text(example, "utf-8")
     command = [sys.executable, "-m", "mypy", "--strict"]
     if checker == "pyright":
