@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { connect } from '@grove/client';
 import { repositoryRoot } from '../cluster/repository';
 import { withCluster } from '../cluster/with-cluster';
-import { parseExamples } from '../docs/examples';
+import { parseExamples, type Example } from '../docs/examples';
 import { runBuildCommand } from './build-cache';
 
 jest.setTimeout(300_000);
@@ -25,6 +25,13 @@ const service = examples.find(({ code }) => code.startsWith('package main'))?.co
 const testFile = examples.find(({ code }) => code.startsWith('package app'))?.code ?? '';
 const snippets = examples.filter(({ code }) => !code.startsWith('package '));
 
+/** Returns the statement that runs a snippet, or only compiles it if it needs a secure cluster. */
+function statementOf({ code, skipReason }: Example): string {
+  const body = `func(ctx context.Context) error {\n${code}\n`;
+  if (skipReason?.startsWith('needs a secure cluster') === true) return `_ = ${body}return nil\n}`;
+  return `if err := ${body}}(context.Background()); err != nil { log.Fatal(err) }`;
+}
+
 /** A program that runs the guide's snippets in order. */
 const snippetProgram = `package main
 import ("context"; "errors"; "fmt"; "log"; "${MODULE}")
@@ -32,7 +39,7 @@ func main() {
   client, err := grove.Connect(context.Background(), grove.Config{})
   if err != nil { log.Fatal(err) }
   defer client.Close()
-  ${snippets.map(({ code }) => `if err := func(ctx context.Context) error {\n${code}\n}(context.Background()); err != nil { log.Fatal(err) }`).join('\n')}
+  ${snippets.map(statementOf).join('\n')}
 }`;
 
 test("the Go guide's service is the example program, and has at most 60 lines", () => {
