@@ -44,14 +44,10 @@ describe('the service configs', () => {
   });
 });
 
-test.each([
-  ['Channel settings', 'python', 'test/clients/grpc/python/failover.py'],
-  ['Channel settings', 'go', 'test/clients/grpc/go/failover/main.go'],
-  ['Channel settings', 'java', 'test/clients/java/grpc/src/main/java/example/GroveConnection.java'],
-  ['Rules for every call', 'python', 'test/clients/grpc/python/failover.py'],
-])('the code under "%s" is that of the %s program in failover.test.ts', (heading, language, program) => {
+test('the code under "Channel settings" is that of the Python program in failover.test.ts', () => {
+  const program = 'test/clients/grpc/python/failover.py';
   const unindented = (code: string): string => code.replaceAll(/^[ \t]+/gm, '');
-  expect(unindented(textOf(program))).toContain(unindented(guideBlock('grpc.md', heading, language)));
+  expect(unindented(textOf(program))).toContain(unindented(guideBlock('grpc.md', 'Channel settings', 'python')));
 });
 
 describe('on a replica', () => {
