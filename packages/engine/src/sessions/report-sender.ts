@@ -38,17 +38,17 @@ export class ReportSender {
   }
 
   /** Leader only: the index that covers every write that a replica may have acknowledged. */
-  private get acknowledgedIndex(): number {
+  get acknowledgedIndex(): number {
     return Math.max(this.context.raft.possibleCommitIndex, this.context.progress.peerCommitIndex);
   }
 
-  /** Leader only: confirms the sessions of a report, except `refusedSessionIds`. */
-  reply(to: ReplicaId, round: number, refusedSessionIds: readonly number[], isFollowed = false): void {
+  /** Leader only: confirms the sessions of a report, except `refusedSessionIds`. `index` dates from the report's arrival. */
+  reply(to: ReplicaId, round: number, refusedSessionIds: readonly number[], index: number, isFollowed = false): void {
     const { pressure, raft, replica, reports, transport, values } = this.context;
-    if (to === replica) return reports.onConfirmed(round, refusedSessionIds, this.acknowledgedIndex);
+    if (to === replica) return reports.onConfirmed(round, refusedSessionIds, index);
     const { flags, shortReplicas } = pressure.decide();
     const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, shortage: flags, shortReplicas };
-    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index: this.acknowledgedIndex }), isFollowed);
+    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index }), isFollowed);
   }
 
   /** Announces that a watch needs znode values. A follower notifies the leader, and the leader notifies all voters. */
@@ -56,6 +56,6 @@ export class ReportSender {
     const { leader, raft, replica, sessions } = this.context;
     if (!leader.isReadyLeader) sessions.report();
     // Round 0 matches no actual report, so this unsolicited reply confirms no sessions.
-    else for (const { id, voter } of raft.config.members) if (voter && id !== replica) this.reply(id, 0, []);
+    else for (const { id, voter } of raft.config.members) if (voter && id !== replica) this.reply(id, 0, [], 0);
   }
 }

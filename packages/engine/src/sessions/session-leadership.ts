@@ -80,7 +80,8 @@ export class SessionLeadership {
     this.expiry.onReport(from, nowMs);
     const { options, reporter, tree } = this.context;
     const refusedIds = sessionIds.filter((id) => isClosing(tree, id) || !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
-    const reply = (isFollowed = false): void => reporter.reply(from, round, refusedIds, isFollowed);
+    const index = reporter.acknowledgedIndex;
+    const reply = (isFollowed = false): void => reporter.reply(from, round, refusedIds, index, isFollowed);
     const waits = canWait && options.heartbeatIntervalMs <= ROUND_WAIT_MS_MAX;
     this.replyWithHeartbeat(from);
     if (!hasQuorum) this.afterQuorumRound(reply, waits);
