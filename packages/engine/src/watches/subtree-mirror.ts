@@ -53,7 +53,7 @@ export class SubtreeMirror {
   private scope: Uint8Array;
   private wasConsistent = false;
   /** The level of the deepest watched znodes. */
-  private readonly levelMax: number;
+  readonly levelMax: number;
 
   constructor(
     private readonly tree: Tree,
@@ -329,7 +329,7 @@ export class SubtreeMirror {
   }
 }
 
-function levelOf(path: string): number {
+export function levelOf(path: string): number {
   return path === '/' ? 0 : path.split('/').length - 1;
 }
 

@@ -8,6 +8,7 @@ import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
 import { ReadBarrier } from '../reads/read-barrier';
 import { fakeContext } from '../testing/fake-context';
+import { SubtreeMirror } from './subtree-mirror';
 import { WatchStream } from './watch-stream';
 import { WatchStreams } from './watch-streams';
 
@@ -221,6 +222,20 @@ describe('among many streams', () => {
     watched.streams.flush(0);
     expect([seen.paths, others[1]?.paths]).toEqual([['/b', '/b'], ['/other/1']]);
     expect([served.mock.calls.length, read.mock.calls.length]).toEqual([2, 100 + 1_003 + 3]);
+  });
+
+  test('a change below the depth of streams does not visit them', () => {
+    const watched = new Watched(2 ** 24);
+    for (const path of ['/u', '/u/a', '/u/a/b']) watched.apply(create(path));
+    const [shallow, deep] = [1, 2].map((maxDepth) => watched.open(NOW, { path: '/u', initialState: true, maxDepth }));
+    watched.run(0);
+    const visited = jest.spyOn(SubtreeMirror.prototype, 'covers');
+    watched.apply(set('/u/a/b'));
+    watched.run(0);
+    expect([...new Set(visited.mock.contexts)].map(({ levelMax }) => levelMax)).toEqual([3]);
+    watched.apply(set('/u/a'));
+    watched.run(0);
+    expect([shallow?.paths.slice(2), deep?.paths.slice(3)]).toEqual([['/u/a'], ['/u/a/b', '/u/a']]);
   });
 
   test('an event does not wait for streams that resume from far behind', () => {
