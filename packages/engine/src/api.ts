@@ -427,10 +427,12 @@ export interface EngineApi extends PeerEvents {
   ): void;
   /** Returns the paths of a session's ephemeral znodes under `below`. The caller of this method is responsible for checking permissions. */
   ephemeralsOf(sessionId: number, below: string): readonly string[];
+  /** Waits for a new confirmation if the last one is older than `recentShare` of the session's timeout. */
   keepAlive(
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
+    recentShare?: number,
   ): void;
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void;
   /** Returns the ID of the session that has this secret and was opened shortly before `beforeZxid`, or 0 if this replica finds none. */

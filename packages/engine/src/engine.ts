@@ -302,8 +302,9 @@ export class Engine implements EngineApi {
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
+    recentShare?: number,
   ): void {
-    this.orFail(this.servingCalls, done)?.unarySessions.keepAlive(credentials, done, caller);
+    this.orFail(this.servingCalls, done)?.unarySessions.keepAlive(credentials, done, caller, recentShare);
   }
 
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {

@@ -18,11 +18,6 @@ export interface Confirmation {
 type Renewal = Confirmation & { readonly confirmedMsAgo: number };
 
 /**
- * Polling interval while waiting for the leader to confirm that a session is alive. Replicas report active sessions to the leader every 100
- * ms.
- */
-const POLL_INTERVAL_MS = 40;
-/**
  * If the leader's last confirmation of the session is younger than this fraction of the session timeout, it is used without waiting for a
  * new confirmation.
  */
@@ -69,11 +64,13 @@ export function renewSession(
   session: SessionKey,
   caller: Caller | undefined,
   done: (result: Result<Renewal>) => void,
+  recentShare?: number,
 ): void {
   engine.keepAlive(
     session,
     (result) => done(result.ok ? { ok: true, value: { ...result.value, atMs: clock.nowMs() - result.value.confirmedMsAgo } } : result),
     caller,
+    recentShare,
   );
 }
 
@@ -87,13 +84,13 @@ export function* confirmSession(
   const { clock } = ports;
   const sinceMs = clock.nowMs();
   const remainingMs = (): number => sinceMs + CONFIRMATION_TIMEOUT_MS - clock.nowMs();
+  const share = isFirst ? FIRST_RECENT_FRACTION : RECENT_FRACTION;
   for (;;) {
-    const result = yield* within<Result<Renewal>>(clock, remainingMs(), (done) => renewSession(ports, session, caller, done));
+    const result = yield* within<Result<Renewal>>(clock, remainingMs(), (done) => renewSession(ports, session, caller, done, share));
     if (result === null) return NOT_CONFIRMED;
     if (!result.ok) return result;
     const { atMs, confirmedMsAgo, timeoutMs } = result.value;
     if (confirmedMsAgo <= recentMs(timeoutMs, isFirst) || atMs + ROUNDING_MS >= sinceMs) return result;
     if (remainingMs() <= 0) return NOT_CONFIRMED;
-    yield* within(clock, Math.min(POLL_INTERVAL_MS, remainingMs()));
   }
 }

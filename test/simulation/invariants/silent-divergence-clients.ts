@@ -25,7 +25,7 @@ export function withholdOutput(engine: EngineApi, clock: Clock, isWithheld: () =
   const { call, closeSession, keepAlive, openSession, openStream, openWatch } = engine;
   engine.call = (request, done) => call.call(engine, request, guarded(done));
   engine.closeSession = (session, done) => closeSession.call(engine, session, guarded(done));
-  engine.keepAlive = (session, done) => keepAlive.call(engine, session, guarded(done));
+  engine.keepAlive = (session, done, ...rest) => keepAlive.call(engine, session, guarded(done), ...rest);
   engine.openSession = (timeoutMs, done, ...args) => openSession.call(engine, timeoutMs, guarded(done), ...args);
   engine.openStream = (sink, ...args) => {
     const end = (): void => {

@@ -119,6 +119,7 @@ export class UnarySessions {
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
+    recentShare = Infinity,
   ): void {
     const expired = (): void => {
       done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
@@ -151,12 +152,10 @@ export class UnarySessions {
         return;
       }
       this.context.reports.recordActivity(credentials.sessionId, caller?.name);
-      if (this.context.reports.confirmedAt(credentials.sessionId) !== undefined) {
-        respond();
-        return;
-      }
-      // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
-      // confirm it.
+      const at = this.context.reports.confirmedAt(credentials.sessionId);
+      const timeoutMs = this.context.tree.session(credentials.sessionId)?.timeoutMs ?? 1;
+      if (at !== undefined && Math.ceil(this.context.nowMs() - at) <= timeoutMs * recentShare) return respond();
+      // The session was not confirmed through this replica recently enough, or never. Wait for the leader to confirm it.
       const id = this.context.unary.pending.add(
         () => undefined,
         () => {

@@ -65,7 +65,7 @@ test('a waiting take returns as soon as an item is added, or a delay has passed'
   expect(clock.nowMs - startMs).toBeLessThan(50);
   clock.until(() => calls.every(({ answer }) => answer !== null));
   expect(clock.nowMs - startMs).toBeGreaterThanOrEqual(2_000);
-  expect(clock.nowMs - startMs).toBeLessThan(2_200);
+  expect(clock.nowMs - startMs).toBeLessThan(2_050);
   expect(world.children(`${path}/taken`)).toHaveLength(2);
 });
 
