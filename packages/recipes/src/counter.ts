@@ -40,6 +40,7 @@ export class Counter {
    */
   async add(difference = 1, options: WaitOptions = {}): Promise<number> {
     if (typeof (difference as unknown) !== 'number') throw new TypeError(`difference must be a number, not ${typeof difference}`);
+    if (!Number.isSafeInteger(difference)) throw new RangeError(`difference must be a safe integer, not ${difference}`);
     return this.sessions.writes.track(boundedCall(this.path, options, (signal) => this.addInTurn(difference, signal)));
   }
 
@@ -77,7 +78,7 @@ export class Counter {
       const { data, stat } = await client.getData(this.path, { consistency });
       const text = textOf(data);
       const value = Number(text);
-      if (!Number.isSafeInteger(value))
+      if (!Number.isSafeInteger(value) || /[a-z]/i.test(text))
         throw new TypeError(`${this.path} contains ${JSON.stringify(text.slice(0, 40))}, which is not an integer`);
       return { value, version: stat.version };
     } catch (error) {

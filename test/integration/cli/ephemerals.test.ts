@@ -42,7 +42,9 @@ test('grove ephemerals fails if its root is missing, and neither it nor rm passe
   await client.create('/locked', '');
   const acl = [{ rights: 30, identity: { scheme: 'world', id: 'anyone' } }];
   const { path } = await client.create('/locked/lock-', '', { ephemeral: true, sequential: true, acl });
-  expect(await grove(cluster.endpoints(), 'ephemerals', '/locked')).toMatchObject(failure('NOAUTH'));
+  await client.create('/locked/visible', '', { ephemeral: true });
+  const partial = { ...failure('NOAUTH: the list is incomplete'), code: 1, out: `${client.sessionId}  /locked/visible\n` };
+  expect(await grove(cluster.endpoints(), 'ephemerals', '/locked')).toMatchObject(partial);
   expect(await grove(cluster.endpoints(), 'rm', path)).toMatchObject(failure('may be a live lock node'));
   expect(await grove(cluster.endpoints(), 'rm', '-r', '/locked')).toMatchObject(failure('may be a live lock node'));
 });
