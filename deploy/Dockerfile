@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 #
-# docker build --file deploy/Dockerfile --tag grove:0.5.0 .
+# docker build --file deploy/Dockerfile --tag grove:0.6.0 .
 
 # This also selects the Node.js version of the archives. After changing it, update the checksums in
 # .config/scripts/archives/node-runtime.mjs. To use a mirror or a digest, pass --build-arg BASE_IMAGE=IMAGE.

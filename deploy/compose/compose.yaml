@@ -15,7 +15,7 @@ x-environment: &environment
   GROVE_SUPERUSER_DIGEST:
 
 x-replica: &replica
-  image: grove:0.5.0
+  image: grove:0.6.0
   # The image is built locally, by the service grove-1. It is not in a registry.
   pull_policy: never
   restart: unless-stopped

@@ -56,7 +56,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: save
-              image: grove:0.5.0
+              image: grove:0.6.0
               imagePullPolicy: IfNotPresent
               securityContext:
                 allowPrivilegeEscalation: false

@@ -108,7 +108,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: keeper
-          image: grove:0.5.0
+          image: grove:0.6.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

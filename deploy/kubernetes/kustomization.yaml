@@ -14,4 +14,4 @@ images:
   # Set this to the location of the image built from deploy/Dockerfile.
   - name: grove
     newName: grove
-    newTag: 0.5.0
+    newTag: 0.6.0

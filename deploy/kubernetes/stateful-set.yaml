@@ -116,7 +116,7 @@ spec:
                   key: digest
                   name: grove-superuser
                   optional: true
-          image: grove:0.5.0
+          image: grove:0.6.0
           imagePullPolicy: IfNotPresent
           name: generate-password
           resources:
@@ -133,7 +133,7 @@ spec:
             readOnlyRootFilesystem: true
       containers:
         - name: replica
-          image: grove:0.5.0
+          image: grove:0.6.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

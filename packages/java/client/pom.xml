@@ -4,7 +4,7 @@
   <parent>
     <groupId>grovekeeper</groupId>
     <artifactId>grove-java</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>grove-client</artifactId>
   <description>The Java client of Grove: znodes, watches, locks, leader election and service discovery over gRPC.</description>

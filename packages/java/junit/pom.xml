@@ -4,7 +4,7 @@
   <parent>
     <groupId>grovekeeper</groupId>
     <artifactId>grove-java</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>grove-junit</artifactId>
   <description>A JUnit extension that starts a real Grove replica for a test.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>grovekeeper</groupId>
     <artifactId>grove-java</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>grove-spring-boot-starter</artifactId>
   <description>Grove for Spring Boot: a client, live configuration, leadership, locks, health and metrics.</description>

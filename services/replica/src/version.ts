@@ -8,7 +8,7 @@ export const version: string = readVersion();
  * The date of the latest release, which the ZooKeeper port reports as the build date. It is a constant, so that a clone, a package, an
  * archive and an image of one commit all report the same date. A test fails if the version changes without it.
  */
-export const release = { version: '0.5.0', date: '2027-01-03' } as const;
+export const release = { version: '0.6.0', date: '2027-01-05' } as const;
 
 function readVersion(): string {
   for (let directory = __dirname; directory !== dirname(directory); directory = dirname(directory)) {

@@ -5,7 +5,7 @@
   <parent>
     <groupId>grovekeeper</groupId>
     <artifactId>grove-java</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../..</relativePath>
   </parent>
   <groupId>example</groupId>
