@@ -139,7 +139,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
         failure(/protocol is not enabled.*--zookeeper-await-migration/),
       );
       expect(await convert(spare, config)).toEqual(failure(/ZooKeeper is still running: .* accepts connections.* still authoritative/));
-      expect(await groveProcess(spare.endpoints(), 'migrate', 'run', config, '--fence')).toEqual(failure(/requires the superuser/));
+      expect(await groveProcess(spare.endpoints(), 'migrate', 'run', config, '--fence')).toEqual(failure(/requires a superuser/));
 
       const minority = copyFiles('minority');
       writeFileSync(join(minority, 'myid'), '1');

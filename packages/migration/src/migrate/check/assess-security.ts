@@ -18,7 +18,7 @@ export function assessAcls(settings: ServerSettings, survey: DataSurvey, result:
   const superDigest = settings.text('DigestAuthenticationProvider.superDigest') ?? '';
   const hasDigest = settings.isOn('DigestAuthenticationProvider.enabled', true);
   if (hasDigest && isSha1 && /^[^:]+:[A-Za-z0-9+/]{27}=$/.test(superDigest)) result.set('--superuser-digest', superDigest, 'superDigest');
-  else result.requireInput('--superuser-digest', 'USER:HASH', 'the migration requires a superuser');
+  else result.requireInput('--superuser-digest', 'USER:HASH', 'the migration requires a superuser; --superuser-x509 works too');
   if (settings.text('skipACL') === 'yes')
     result.find(
       survey.aclSchemes.size > 0 ? 'blocker' : 'warning',

@@ -41,7 +41,7 @@ export async function downloadState(context: Context, signal: AbortSignal): Prom
   }
   throw new OperatorError(
     isRefused
-      ? 'NOAUTH: a migration requires the superuser; start the replicas with --superuser-digest, and set GROVE_AUTH=digest:USER:PASSWORD'
+      ? "NOAUTH: a migration requires a superuser; pass the certificate of the replicas' --superuser-x509 (--tls-cert), or the credential of their --superuser-digest (GROVE_AUTH=digest:USER:PASSWORD)"
       : `cannot read the cluster's state (${failures.join('; ')})`,
   );
 }

@@ -22,8 +22,8 @@ Only save and restore need a running cluster. To recover a whole cluster, use gr
 
 const saveHelp = `
 The backup contains all data, ACLs, password hashes and sessions. It is created with mode 0600; treat it as a
-secret. Requires the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD, or set
-GROVE_AUTH to keep the password out of the process list.
+secret. Requires a superuser's certificate (--tls-cert) or credential (--auth, or GROVE_AUTH to keep the password
+out of the process list).
 
 The backup is a consistent snapshot that includes every write acknowledged before the command started. The
 cluster keeps accepting writes during the backup. To keep load off the leader, the command tries followers first.

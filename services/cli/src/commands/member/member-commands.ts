@@ -16,7 +16,7 @@ Replicas with empty data directories wait until you run this command, once, for 
 their --members must be running. If a cluster exists, nothing changes.
 
 If the replicas have a superuser, this command requires its credentials. With TLS, the new cluster is closed: only
-the superuser has access until you run \`grove access grant\`.
+the superuser can access data until you run \`grove access grant\`.
 
 If a cluster has lost its data, recover it instead (grove-replica recover --help). A new cluster is empty, and its
 fencing tokens and sequence numbers start again.
@@ -24,7 +24,7 @@ fencing tokens and sequence numbers start again.
 Exit codes: 0 the cluster exists and has a leader; 1 otherwise.`;
 
 const memberHelp = `
-Membership changes require the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD.
+Membership changes require a superuser's certificate (--tls-cert) or credential (--auth).
 Each change is atomic. It fails with NEWCONFIGNOQUORUM if the reachable voters would not form a quorum. Use
 --dry-run to check this first and to see which replicas lag.
 
@@ -55,7 +55,7 @@ together and you can still downgrade. New log and storage formats are enabled on
 
 This command raises the feature level to LEVEL, or by default to the highest level that any member
 supports, or to 7 if the cluster is below it. Every member must support that level.
-Requires the superuser (--auth digest:USER:PASSWORD).
+Requires a superuser's certificate (--tls-cert) or credential (--auth).
 
 WARNING: This cannot be undone. Older versions of Grove can no longer replicate from the cluster, and they refuse
 to start with its data.

@@ -89,6 +89,11 @@ describe('the printed settings', () => {
     expect(result).toMatchObject({ configuration: expect.anything() as unknown });
   });
 
+  test('offer both kinds of superuser if ZooKeeper has none', () => {
+    const superuser = assessed('clientPort=2181').settings.find(({ flag }) => flag === '--superuser-digest');
+    expect(superuser).toMatchObject({ placeholder: true, reason: expect.stringContaining('--superuser-x509') as string });
+  });
+
   test("rest on the replica's defaults and bounds", () => {
     expect(FOUR_LETTER_WORDS).toEqual(fourLetterWords);
     expect(Object.assign({}, ...Object.values(settingGroups))).toMatchObject({
