@@ -123,7 +123,8 @@ function byWorkload(rows: readonly Row[], columns: readonly Column[]): string[][
     const own = rows.filter((row) => row.workload === workload);
     return columns.map((each) => cellIn(own, each));
   };
-  const workloads = [...new Set(rows.map(({ workload }) => workload))].filter((workload) => cellsOf(workload).some((text) => text !== ''));
+  const hasResult = (workload: string): boolean => cellsOf(workload).some((text) => text !== '' && text !== '0');
+  const workloads = [...new Set(rows.map(({ workload }) => workload))].filter(hasResult);
   return [['Workload', ...columns.map(({ title }) => title)], ...workloads.map((workload) => [workload, ...cellsOf(workload)])];
 }
 
