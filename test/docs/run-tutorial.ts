@@ -114,6 +114,8 @@ export async function runTutorial(project: string): Promise<void> {
   symlinkSync(project, join(home, 'grove-tutorial'));
   const environment = {
     HOME: home,
+    // A shell would otherwise write its history after its terminal has closed, while the directory is being deleted.
+    HISTFILE: '',
     NODE_OPTIONS: '',
     GROVE_ENDPOINTS: [11, 12, 13].map((offset) => `127.0.0.1:${basePort + offset}`).join(','),
     GROVE_ELECTION_TIMEOUT_MIN_MS: '1500',
