@@ -29,25 +29,19 @@ test('a wrong or misspelled naming is rejected before anything is created, as is
 });
 
 test('a lock is lost if its node is replaced before the holder has set its watch', async () => {
-  const { client } = grove;
-  let replaced: Promise<unknown> | undefined;
-  // The event precedes the grant, and the multi is ordered before the holder's read.
-  const watch = await client.addWatch(
-    '/replaced',
-    ({ path }) => {
-      if (!path.includes('lock-')) return;
-      replaced ??= client.multi([
-        { type: 'delete', path },
-        { type: 'create', path, data: '', kind: 'ephemeral' },
-      ]);
-    },
-    { recursive: true },
-  );
+  const client = grove.client.unordered;
+  const read = jest.spyOn(client, 'getData').mockImplementationOnce(async (path, options) => {
+    await client.multi([
+      { type: 'delete', path },
+      { type: 'create', path, data: '', kind: 'ephemeral' },
+    ]);
+    return client.getData(path, options);
+  });
   await using hold = await grove.lock('/replaced');
-  await replaced;
   await until('the lock is lost', 5_000, () => !hold.isHeld);
   expect(hold.signal.reason).toMatchObject({ lost: 'deleted' });
-  await watch.remove();
+  expect(read.mock.calls[0]?.[0]).toBe(hold.znode);
+  read.mockRestore();
 });
 
 test("a lock with kazoo's naming has a persistent path, and excludes a lock with the default naming", async () => {
