@@ -83,6 +83,7 @@ test.each([
   ['leader', 'before'],
   ['follower', 'before'],
   ['follower', 'after'],
+  ['follower', 'long before'],
 ])('a %s does not wait for the next report if its client sends a request %s output is held', (role, order) => {
   const cluster = new TestCluster(3);
   cluster.start();
@@ -96,7 +97,9 @@ test.each([
   for (let pauseMs = 1_500; pauseMs < 1_600; pauseMs += 13) {
     cluster.clock.run(pauseMs);
     let isConfirmed = false;
-    if (order === 'before') client.ping();
+    if (order !== 'after') client.ping();
+    // The periodic report has then been sent, but its reply waits for the next heartbeat.
+    if (order === 'long before') cluster.clock.run(100);
     expect(stream.awaitsConfirmation?.(TIMEOUT_MS / 3, () => (isConfirmed = true))).toBe(true);
     if (order === 'after') client.ping();
     cluster.clock.run(10);

@@ -120,7 +120,10 @@ export class SessionReports {
     this.waiters.set(sessionId, (this.waiters.get(sessionId) ?? new Set<() => void>()).add(done));
     if (!isUrgent) return;
     this.urgent.add(sessionId);
-    if (this.sessions.get(sessionId)?.pending === 'active') this.onAwaited();
+    const session = this.sessions.get(sessionId);
+    // The reply to a periodic report waits for a heartbeat, unless an urgent report follows.
+    const isHeld = session !== undefined && session.reportedAtMs > session.confirmedAtMs && this.unanswered.at(-1)?.isAwaited === false;
+    if (isHeld || session?.pending === 'active') this.onAwaited();
   }
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
