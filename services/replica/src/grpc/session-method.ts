@@ -2,7 +2,7 @@ import { clientDrainedBytes, type ClientSink, type EngineApi, type SessionStream
 import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
-import { countSessionStream } from '../process/v8-settings';
+import { countStream } from '../process/v8-settings';
 import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import { noopHandler, type Call, type CallHandler, type Method } from './grpc-call';
@@ -43,7 +43,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call, unwritten, this);
     this.metrics.sessionStreams.inc();
-    countSessionStream(1);
+    countStream(1);
     this.stream = engine.openStream(this, call.caller);
   }
 
@@ -115,7 +115,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.clearTimer();
     this.backlog.release();
     this.metrics.sessionStreams.dec();
-    countSessionStream(-1);
+    countStream(-1);
     this.closed();
   }
 

@@ -34,7 +34,7 @@ const LATE_CALLS = 10_000;
 const V8_DEFAULTS = { newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
 
 /**
- * From this many session streams on, the young generation may grow. The cost of a minor collection rises with the size of the heap, and
+ * From this many session and Watch streams on, the young generation may grow. The cost of a minor collection rises with the size of the heap, and
  * frequent ones would take a third of the CPU time during a mass reconnect.
  */
 const MANY_STREAMS = 15_000;
@@ -78,8 +78,8 @@ export function inlineMore(): void {
   applyFlags();
 }
 
-/** Must be called when a session stream opens (1) or closes (-1). */
-export function countSessionStream(change: 1 | -1): void {
+/** Must be called when a session or Watch stream opens (1) or closes (-1). */
+export function countStream(change: 1 | -1): void {
   const hadMany = phase.streams >= MANY_STREAMS;
   phase.streams += change;
   const hasMany = phase.streams >= MANY_STREAMS;
