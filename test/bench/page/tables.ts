@@ -34,6 +34,7 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     only: 'Java, after 5 min',
     compared: ['read p50', 'read p99', 'write p50', 'write p99', 'watch p50', 'lock p50', 'cpu of all servers', 'memory per server'],
   },
+  'idle-sessions': { suite: 'everyday', only: 'Java, idle sessions', compared: ['cpu of all servers'] },
   'cpu-per-read': {
     suite: 'mix',
     only: 'at the',
