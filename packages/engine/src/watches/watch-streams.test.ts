@@ -232,7 +232,7 @@ describe('among many streams', () => {
     const visited = jest.spyOn(SubtreeMirror.prototype, 'covers');
     watched.apply(set('/u/a/b'));
     watched.run(0);
-    expect([...new Set(visited.mock.contexts)].map(({ levelMax }) => levelMax)).toEqual([3]);
+    expect([...new Set(visited.mock.contexts)]).toMatchObject([{ levelMax: 3 }]);
     watched.apply(set('/u/a'));
     watched.run(0);
     expect([shallow?.paths.slice(2), deep?.paths.slice(3)]).toEqual([['/u/a'], ['/u/a/b', '/u/a']]);
