@@ -49,7 +49,7 @@ export const growthSuite: Suite = {
           const isSelected = ({ name }: Interface): boolean =>
             context.only.split(',').some((text) => `${each.name}: ${name}`.includes(text));
           const selected = interfaces.filter((via) => isSelected(via) && offers.get(via)?.includes(each.needs));
-          if (selected.length > 0) await harness.judge(each, selected);
+          if (selected.length > 0) await harness.evaluate(each, selected);
         }
       });
     } finally {
@@ -71,7 +71,7 @@ class Harness {
     private readonly figures: Figures,
   ) {}
 
-  async judge(subject: Case, interfaces: readonly Interface[]): Promise<void> {
+  async evaluate(subject: Case, interfaces: readonly Interface[]): Promise<void> {
     const usual = Math.min(subject.sizeMax ?? Infinity, Math.max(2 * FIXED_SIZE, Math.round(subject.size * this.context.scale)));
     const sizes = { fixed: FIXED_SIZE, usual, large: 10 * usual };
     const workload = `${subject.name} (N = ${usual}, per ${subject.per ?? 'call'})`;

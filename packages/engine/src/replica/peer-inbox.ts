@@ -198,9 +198,9 @@ export class PeerInbox {
         this.context.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.recordReport(from, message.shortage);
-        const isWitness =
+        const isMemberInTerm =
           message.term === raft.term && raft.config.members.some((one) => one.id === from && one.incarnation === incarnation);
-        this.context.sessions.leadership?.takeReport(from, message, isWitness && raft.isQuorumWith([from]));
+        this.context.sessions.leadership?.takeReport(from, message, isMemberInTerm && raft.isQuorumWith([from]));
         return;
       }
       case 'sessionReportReply':

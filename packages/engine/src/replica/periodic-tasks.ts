@@ -72,18 +72,20 @@ export class PeriodicTasks {
     if (isDue || mayWait) this.deadlineMs = this.dueMs + (mayWait ? HEARTBEAT_WAIT_MS : 0);
     if (!isDue) return exchange();
     this.round += 1;
+    // The running clock counts a long gap between two readings as a pause.
     context.runningClock.nowMs();
-    const keepsHouse = this.activeRounds > 0 || this.round >= this.dueRound.housekeeping;
+    const isHousekeepingDue = this.activeRounds > 0 || this.round >= this.dueRound.housekeeping;
     // A session expires only after a report from its replica, and a gap in the reports disqualifies a preferred leader.
-    const serves = keepsHouse || this.hasCalls || context.watchStreams.size > 0 || context.tree.sessionCount > 0 || this.isPreferred;
+    const servesClients =
+      isHousekeepingDue || this.hasCalls || context.watchStreams.size > 0 || context.tree.sessionCount > 0 || this.isPreferred;
     this.hasCalls = false;
-    if (serves) context.sessions.report(isHeartbeat);
+    if (servesClients) context.sessions.report(isHeartbeat);
     context.barrier.flush();
     exchange();
     if (context.isStopped) return;
-    if (serves) this.serveClients(nowMs, late);
+    if (servesClients) this.serveClients(nowMs, late);
     if (!context.divergence.isDiverged) context.scrubber.poll(nowMs);
-    if (!keepsHouse) return;
+    if (!isHousekeepingDue) return;
     this.dueRound.housekeeping = this.round + this.idleRounds;
     this.runHousekeeping(nowMs, late);
     if (context.tree.compact() || this.isUnsettled()) this.activate();
@@ -127,8 +129,8 @@ export class PeriodicTasks {
     this.settleRepair();
     // Record whether this replica is the only voter. Skip this if the log is damaged, because its configuration may be outdated.
     if (!this.damaged) context.logStore.noteSoleVoter(context.raft.isSoleVoter);
-    const cleansUp = this.round >= this.dueRound.cleanup;
-    if (cleansUp) {
+    const isCleanupDue = this.round >= this.dueRound.cleanup;
+    if (isCleanupDue) {
       this.dueRound.cleanup += ROUNDS_PER_CLEANUP;
       context.logStore.writeCommittedIfIdle();
       context.barrier.dropAbandoned();
@@ -146,7 +148,7 @@ export class PeriodicTasks {
     context.disk.poll(nowMs);
     if (!late) this.warnOfStalledDisk(nowMs);
     if (!context.divergence.isDiverged) this.checkIntegrity();
-    if (cleansUp || this.activeRounds > 0) context.memory.poll();
+    if (isCleanupDue || this.activeRounds > 0) context.memory.poll();
     context.pressure.poll();
     if (context.leader.isReadyLeader) this.runLeaderTasks(nowMs);
     // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.
