@@ -11,7 +11,8 @@ export class LockQueue {
   readonly nodes: readonly LockNode[];
   /** True if some children are named like those of Curator's or kazoo's semaphore. */
   readonly hasForeignPermits: boolean;
-  private readonly aheadCounts: readonly number[];
+  /** For each node, the number of earlier nodes of each kind. */
+  private readonly earlierCounts: readonly Readonly<Record<LockKind, number>>[];
   private readonly firstLatchIndex: number;
 
   /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
@@ -19,11 +20,10 @@ export class LockQueue {
     // Sort by the difference of the sequence numbers as an int32, so that the order stays correct when the numbers wrap around.
     this.nodes = names.flatMap((name) => parseLockNode(name) ?? []).sort((a, b) => (a.sequence - b.sequence) | 0);
     const earlier: Record<LockKind, number> = { exclusive: 0, read: 0, write: 0, semaphore: 0, instance: 0 };
-    this.aheadCounts = this.nodes.map(({ kind, permits }) => {
-      let count = kind === 'semaphore' ? Math.max(0, earlier.semaphore - permits + 1) : 0;
-      for (const other of CONFLICTS[kind]) count += earlier[other];
+    this.earlierCounts = this.nodes.map(({ kind }) => {
+      const counts = { ...earlier };
       earlier[kind] += 1;
-      return count;
+      return counts;
     });
     this.firstLatchIndex = this.nodes.findIndex(({ isLatch }) => isLatch);
     this.hasForeignPermits = foreignSemaphoreClues(names).length > 0;
@@ -53,10 +53,15 @@ export class LockQueue {
     return this.nodes.findIndex((node) => node.name === name);
   }
 
-  /** Returns how many nodes must be deleted before the node at `index` gets the lock, or 0 if that node already holds the lock. */
-  ahead(index: number): number {
-    const count = this.aheadCounts[index];
-    if (count === undefined) throw new RangeError(`no lock node at index ${index}`);
+  /**
+   * Returns how many nodes must be deleted before the node at `index` gets the lock, or 0 if that node already holds the lock. The first
+   * `deletedCount` nodes count as deleted.
+   */
+  ahead(index: number, deletedCount = 0): number {
+    const [node, earlier, deleted] = [this.nodes[index], this.earlierCounts[index], this.earlierCounts[deletedCount]];
+    if (node === undefined || earlier === undefined || deleted === undefined) throw new RangeError(`no lock node at index ${index}`);
+    let count = node.kind === 'semaphore' ? Math.max(0, earlier.semaphore - deleted.semaphore - node.permits + 1) : 0;
+    for (const other of CONFLICTS[node.kind]) count += earlier[other] - deleted[other];
     return count;
   }
 

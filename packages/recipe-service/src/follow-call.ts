@@ -1,9 +1,9 @@
 import { bookmarkIntervalMs, type PartSink, type TimerHandle } from '@grove/engine';
+import { LockQueue } from '@grove/lock-rules';
 import { ErrorCode, encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
-import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, Result, CallerAuth } from './ports';
 import { fail, runTask, valueOf, type Task } from './task';
 
@@ -124,7 +124,7 @@ export class FollowCall implements QueueListener {
 
 function encodeList(path: string, limit: number, { children, zxid }: DetailedList): Uint8Array {
   const byName = new Map(children.map((child) => [child.name, child]));
-  const order = new QueueSnapshot([...byName.keys()], zxid, true);
+  const order = new LockQueue([...byName.keys()]);
   const included = limit > 0 ? order.nodes.slice(0, limit) : order.nodes;
   const holders = included.map(({ name }, at) => {
     const { stat = null, data = NO_BYTES } = byName.get(name) ?? {};

@@ -1,5 +1,13 @@
 import type { TimerHandle } from '@grove/engine';
-import { ErrorCode, WatchEventTypeNumber, decodeWatchResponse, type Child, type GetChildrenResult, type UnaryAnswer } from '@grove/wire';
+import {
+  ErrorCode,
+  WatchEventTypeNumber,
+  decodeWatchResponse,
+  type Child,
+  type GetChildrenResult,
+  type Stat,
+  type UnaryAnswer,
+} from '@grove/wire';
 import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, RecipeServicePorts, Result, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
@@ -36,13 +44,15 @@ const NO_BYTES = new Uint8Array(0);
 
 /**
  * The lock queue of one path, shared by all callers on this replica. Regardless of the number of waiters, it uses a single watch and lists
- * the children once per change. An uncontended lock needs no watch.
+ * the children at most once per change. An uncontended lock needs no watch.
  */
 export class PathQueue {
   private order: QueueSnapshot | null = null;
   /** True if no change has been observed since `order` was read. */
   private isCurrent = false;
   private listedMs = 0;
+  /** The path's Stat, without any access check. It is never newer than `order`. */
+  private pathStat: Stat | null = null;
   /** The version of the access policy under which `order` was read. */
   private policyZxid = 0;
   private pendingReads: ReadCallback[] = [];
@@ -98,7 +108,7 @@ export class PathQueue {
 
   /** Passes the data of the first lock node to `done`. The data is empty if there is no lock node or the node is unreadable. */
   holderData(order: QueueSnapshot, done: (data: Uint8Array) => void): void {
-    const name = order.nodes[0]?.name;
+    const name = order.at(0)?.name;
     if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
       done(this.first?.data ?? NO_BYTES);
       return;
@@ -193,10 +203,36 @@ export class PathQueue {
   private list(minPauseMs = 0): void {
     if (this.isListing) return;
     this.isListing = true;
-    const pauseMs = Math.max(minPauseMs, (this.order?.nodes.length ?? 0) / CHILDREN_PER_PAUSE_MS);
     const { clock } = this.ports;
-    if (pauseMs < 1) clock.defer(() => this.listNow());
-    else clock.setTimer(pauseMs, () => this.listNow());
+    clock.defer(() => {
+      if (this.dropReleased()) return;
+      const pauseMs = Math.max(minPauseMs, (this.order?.length ?? 0) / CHILDREN_PER_PAUSE_MS);
+      if (pauseMs < 1) this.listNow();
+      else clock.setTimer(pauseMs, () => this.listNow());
+    });
+  }
+
+  /**
+   * Takes the place of a listing, and returns true, if the only changes are deletions at the front of the queue. That is the case if their
+   * number equals the increase of the path's `cversion`. A handover then costs the same in a queue of any length.
+   */
+  private dropReleased(): boolean {
+    const { order, pathStat: before } = this;
+    const { engine } = this.ports;
+    if (order === null || before === null || this.pendingReads.length > 0 || this.policyZxid !== engine.policyZxid) return false;
+    const now = engine.diagnosis.stat(this.path);
+    if (now?.czxid !== before.czxid || now.aversion !== before.aversion || now.cversion <= before.cversion) return false;
+    const count = now.cversion - before.cversion;
+    for (let index = 0; index < count; index++) {
+      const node = order.at(index);
+      if (node === undefined || node.isLatch || engine.diagnosis.stat(childOf(this.path, node.name)) !== null) return false;
+    }
+    this.pathStat = now;
+    this.isCurrent = true;
+    this.isListing = false;
+    this.onListed(order.withoutFirst(count, engine.appliedZxid), []);
+    this.releaseIfIdle();
+    return true;
   }
 
   private listNow(): void {
@@ -205,12 +241,13 @@ export class PathQueue {
     this.isCurrent = true;
     this.policyZxid = this.ports.engine.policyZxid;
     this.listedMs = this.ports.clock.nowMs();
+    this.pathStat = this.ports.engine.diagnosis.stat(this.path);
     this.listAllPages(
       false,
       ({ children }) => children,
       (result) => {
         this.isListing = false;
-        if (result.ok) this.onListed(new QueueSnapshot(result.value.children, result.value.zxid, result.value.exists), pendingReads);
+        if (result.ok) this.onListed(QueueSnapshot.of(result.value.children, result.value.zxid, result.value.exists), pendingReads);
         else this.onListFailed(result, pendingReads);
         if (this.pendingReads.length > 0 || (this.isWatching && !this.isCurrent)) this.list(result.ok ? 0 : result.retryAfterMs);
         else this.releaseIfIdle();
@@ -229,6 +266,7 @@ export class PathQueue {
 
   private onListFailed(failure: Failure, pendingReads: readonly ReadCallback[]): void {
     this.isCurrent = false;
+    this.pathStat = null;
     for (const done of pendingReads) done(failure);
     // If the listing was only throttled, do not fail the waiters, because they would all retry at once.
     if (failure.code !== ErrorCode.THROTTLEDOP && this.listeners.size > 0) this.fail(failure);

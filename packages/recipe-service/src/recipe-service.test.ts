@@ -1,3 +1,4 @@
+import { LockQueue } from '@grove/lock-rules';
 import { ErrorCode, type HoldersList } from '@grove/wire';
 import { decodeHoldersList } from '@grove/wire/dist/testing/codecs';
 import type { CallerAuth } from './index';
@@ -124,7 +125,7 @@ describe('a lock', () => {
     expect(world.children('/')).toEqual(['zookeeper']);
   });
 
-  test('with 1,000 waiters, a release lists the children only a few times and wakes only the next holder', () => {
+  test('with 1,000 waiters, a release does not list the children, and wakes only the next holder', () => {
     const world = new RecipeTestCluster();
     const wait = (id: string) => ({ id, call: world.hold(1, { id, timeoutMs: 40_000, waitMs: 20_000 }) });
     let callers = Array.from({ length: 1_000 }, (_, at) => wait(idOf(`w${at}`)));
@@ -140,7 +141,42 @@ describe('a lock', () => {
       callers = callers.filter((caller) => caller !== holder);
       expect(callers.filter((caller) => stateOf(caller) !== null)).toHaveLength(1);
     }
-    expect(world.lists - listsBefore).toBeLessThanOrEqual(60);
+    expect(world.lists).toBe(listsBefore);
+  });
+
+  const permutations = (items: number[]): number[][] =>
+    items.length === 0 ? [[]] : items.flatMap((item) => permutations(items.filter((each) => each !== item)).map((rest) => [item, ...rest]));
+
+  test.each([
+    [['exclusive', 'read', 'read', 'write'], 1],
+    [['exclusive', 'read', 'read', 'write'], 2],
+    [['semaphore', 'semaphore', 'semaphore', 'semaphore'], 1],
+    [['semaphore', 'semaphore', 'semaphore', 'semaphore'], 2],
+  ] as const)('P12 of the kinds %j is granted as a new listing would grant it, in any order of releases, %i at a time', (kinds, count) => {
+    const world = new RecipeTestCluster();
+    for (const releases of permutations([0, 1, 2, 3])) {
+      const path = `/lock-${releases.join('')}`;
+      const callers = kinds.map((kind, at) => {
+        const request = { path, id: idOf(`w${at}`), kind, permits: 2, timeoutMs: 40_000 };
+        const first = world.held(1, request);
+        return { request, znode: first.state === 'lost' ? '' : first.znode, call: world.hold(1, { ...request, waitMs: 20_000 }) };
+      });
+      world.cluster.clock.run(20);
+      while (releases.length > 0) {
+        for (const at of releases.splice(0, count)) world.hold(2, { ...callers[at]?.request, release: true });
+        world.cluster.clock.run(150);
+        const queue = new LockQueue(world.children(path));
+        expect(queue.nodes).toHaveLength(releases.length);
+        for (const { znode, call } of callers) {
+          const at = queue.indexOf(znode.slice(path.length + 1));
+          if (at < 0) expect(call.answer).not.toBeNull();
+          else
+            expect(call.answer).toEqual(
+              queue.ahead(at) > 0 ? null : { ok: true, value: expect.objectContaining({ state: 'held' }) as object },
+            );
+        }
+      }
+    }
   });
 });
 
