@@ -39,3 +39,13 @@ test.each([1, 5])('ten times as many contenders cost each less than 2.5 times th
   const few = await writesPerAddition(5, latencyMs);
   expect(await writesPerAddition(50, latencyMs)).toBeLessThan(2.5 * few);
 });
+
+test.each(['1.5', '1e3', '0x10', 'ten'])('a znode that contains %j is not a counter', async (text) => {
+  const client = { getData: () => Promise.resolve({ data: Buffer.from(text), stat: { version: 0 } }) };
+  const counter = new Counter({ client: () => Promise.resolve(client) } as unknown as Sessions, '/count');
+  await expect(counter.value()).rejects.toThrow('is not an integer');
+});
+
+test('a fraction is not added', async () => {
+  await expect(new Counter({} as Sessions, '/count').add(0.5)).rejects.toThrow('difference must be a safe integer');
+});
