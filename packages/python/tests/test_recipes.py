@@ -158,6 +158,17 @@ def test_cancelled_waits_lose_no_event(client: Client, grove_replica: Replica) -
     asyncio.run(asyncio.wait_for(main(), 20))
 
 
+def test_a_waiting_reader_of_a_watch_starts_no_task(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    with client.watch("/a") as watch, ThreadPoolExecutor() as pool, monkeypatch.context() as patch:
+        patch.setattr(watch._scope, "submit", lambda _: pytest.fail("the reader has started a task"))
+        with pytest.raises(grovekeeper.WaitTimeoutError):
+            watch.next(0.01)
+        assert not watch._resource._consumers
+        event = pool.submit(watch.next, 20)
+        eventually(lambda: bool(watch._resource._consumers))
+        assert client.put("/a", "").stat.mzxid == event.result().zxid
+
+
 def test_a_cache_shows_an_own_ephemeral_znode_at_once(client: Client) -> None:
     client.create("/c")
     with client.cache("/c") as cache, client.session() as session:

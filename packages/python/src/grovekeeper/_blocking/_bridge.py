@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
 import inspect
 import math
 import queue
@@ -14,6 +15,7 @@ from typing import TypeVar
 from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is_cleanup_overdue, may_wait, now
+from .._core.watch import EventBuffer
 from .._recipes.recipe import HoldKeeper
 from .._types import Data, State
 
@@ -44,6 +46,10 @@ def _await_done(
     done = threading.Lock()
     done.acquire()
     future.add_done_callback(lambda _: done.release())
+    return _acquire(done, gives_up, limit)
+
+
+def _acquire(done: threading.Lock, gives_up: Callable[[], bool] = lambda: False, limit: float = math.inf) -> bool:
     deadline = now() + limit
     while not done.acquire(timeout=max(0, min(_check_interval(), deadline - now()))):
         check_running()
@@ -86,6 +92,23 @@ def finish(exchange: Exchange) -> None:
     except BaseException:
         exchange.give_up()
         raise
+
+
+def wait_for_event(buffer: EventBuffer, limit: float) -> bool:
+    """Returns False if neither an event nor the end of the watch has arrived within `limit` seconds."""
+    woken = threading.Lock()
+    woken.acquire()
+
+    def wake() -> None:
+        # Two threads can wake a consumer at once.
+        with contextlib.suppress(RuntimeError):
+            woken.release()
+
+    try:
+        buffer.add_consumer(wake)
+        return _acquire(woken, limit=limit)
+    finally:
+        buffer.remove_consumer(wake)
 
 
 def wait_for_capacity(connection: Connection) -> None:

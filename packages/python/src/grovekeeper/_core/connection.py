@@ -37,6 +37,8 @@ _BLOCK_WAIT = 1.0
 
 
 class Stoppable(Protocol):
+    def notify(self) -> None: ...
+
     def stop(self, reason: str) -> Awaitable[None]: ...
 
 
@@ -254,6 +256,8 @@ class Connection(Cluster):
     async def close(self) -> None:
         if self._closing is None:
             self.scope.close()
+            for resource in list(self.resources):
+                resource.notify()
             self.dropped.is_closing = True
             self._closing = asyncio.create_task(self._close())
             self._closing.add_done_callback(lambda _: self._is_closed.set())

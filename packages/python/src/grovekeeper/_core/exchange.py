@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import copy
 import math
 import random
-import weakref
-from collections import deque
 from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from functools import partial
@@ -20,36 +17,12 @@ from .._session.queue import Request
 from .retries import UNAVAILABLE
 from .runtime import now
 from .session_stream import SessionStream
+from .wakeups import wakeable_future
 
 _RETRIED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_NOTREADONLY)
 
 on_refusal: ContextVar[Callable[[errors.GroveError | None], None]] = ContextVar("on_refusal", default=lambda _: None)
 """Receives each refusal that the current task outwaits, and None once the repeated request is no longer refused."""
-
-
-class _Wakeups:
-    """Resolves the futures of one event loop. A whole frame of answers wakes that loop once."""
-
-    def __init__(self) -> None:
-        self._futures: deque[asyncio.Future[None]] = deque()
-        self._is_scheduled = False
-
-    def add(self, future: asyncio.Future[None]) -> None:
-        self._futures.append(future)
-        if not self._is_scheduled:
-            self._is_scheduled = True
-            # The application's loop may be closed already.
-            with contextlib.suppress(RuntimeError):
-                future.get_loop().call_soon_threadsafe(self._resolve)
-
-    def _resolve(self) -> None:
-        self._is_scheduled = False
-        for _ in range(len(self._futures)):
-            if not (future := self._futures.popleft()).done():
-                future.set_result(None)
-
-
-_wakeups: weakref.WeakKeyDictionary[asyncio.AbstractEventLoop, _Wakeups] = weakref.WeakKeyDictionary()
 
 
 class Exchange(Request):
@@ -77,10 +50,8 @@ class Exchange(Request):
 
     def future(self) -> asyncio.Future[None]:
         """Returns a future of the running loop that is resolved when the request has finished."""
-        loop = asyncio.get_running_loop()
-        future = loop.create_future()
-        wakeups = _wakeups.get(loop) or _wakeups.setdefault(loop, _Wakeups())
-        self.notify_on_finish(lambda: wakeups.add(future))
+        future, wake = wakeable_future()
+        self.notify_on_finish(wake)
         if self.finished:
             future.set_result(None)
         return future

@@ -287,7 +287,8 @@ class Scope:
             if tasks is self._calls:
                 if self.closed or result.cancelled():
                     task.cancel()
-                result.add_done_callback(lambda _: result.cancelled() and self._loop.call_soon_threadsafe(task.cancel))
+                # A callback that captured `result` would form a reference cycle with it.
+                result.add_done_callback(lambda done: done.cancelled() and self._loop.call_soon_threadsafe(task.cancel))
 
         self._loop.call_soon_threadsafe(begin)
         return result

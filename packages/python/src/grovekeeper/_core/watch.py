@@ -12,6 +12,7 @@ import copy
 import math
 import threading
 from collections import deque
+from collections.abc import Callable
 
 from .._conversion import event_of
 from .._errors import AuthFailedError, CompactedError, GroveError, NoAuthError, ThrottledError
@@ -47,6 +48,8 @@ class EventBuffer(Resource):
         self._buffer_mutex = threading.Lock()
         self._events: deque[Event] = deque()
         self._bytes = 0
+        self._consumers: set[Callable[[], None]] = set()
+        """Wakes the waiting consumers. A task on the background loop would cost far more than the event itself."""
         self._cursor = request.start_cursor
         """The position before the buffered events."""
         self._position: Position | None = None
@@ -80,19 +83,42 @@ class EventBuffer(Resource):
             self._bytes -= _size_of(event)
             return event
 
-    async def fill(self, timeout: float) -> None:
-        """Waits for an event. After an error was raised, the next call resumes the watch, unless it is too old."""
+    @property
+    def has_ended(self) -> bool:
+        return self.error is not None or self.connection.scope.closed
+
+    def add_consumer(self, wake: Callable[[], None]) -> None:
+        """Calls `wake` at least once, in any thread, after an event or the end has arrived. Safe in any thread."""
+        self._consumers.add(wake)
+        if self._events or self.has_ended:
+            wake()
+        elif not self._is_live:
+            # `_follow` waits until the buffer is empty.
+            self.notify_soon()
+
+    def remove_consumer(self, wake: Callable[[], None]) -> None:
+        self._consumers.discard(wake)
+
+    def notify(self) -> None:
+        super().notify()
+        if self.has_ended:
+            self._wake_consumers()
+
+    def _wake_consumers(self) -> None:
+        for wake in self._consumers.copy():
+            self._consumers.discard(wake)
+            wake()
+
+    async def report_end(self) -> None:
+        """Raises the error once the buffer is empty. The next call resumes the watch, unless it is too old."""
         if self._is_reported and not self.stopped:
             self.error, self._is_reported = None, False
             self.launch()
-        self.notify()
-        try:
-            await self.wait(lambda: bool(self._events) and not self.stopped, timeout)
-        except GroveError:
-            if self.error is not None and not self.stopped and not isinstance(self.error, CompactedError):
+        elif self.error is not None and (self.stopped or not self._events):
+            if not self.stopped and not isinstance(self.error, CompactedError):
                 self._is_reported = True
                 self.connection.resources.discard(self)
-            raise
+            self.raise_error()
 
     async def run(self) -> None:
         while True:
@@ -189,7 +215,7 @@ class EventBuffer(Resource):
         with self._buffer_mutex:
             self._events.append(event)
             self._bytes += _size_of(event)
-        self.notify_soon()
+        self._wake_consumers()
 
     async def _accept(self, response: pb.WatchResponse) -> None:
         with self.connection.mutex:

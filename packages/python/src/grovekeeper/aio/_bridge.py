@@ -6,6 +6,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import functools
+import math
 import sys
 from collections.abc import Callable, Coroutine, Generator
 from contextlib import AbstractAsyncContextManager
@@ -16,6 +17,8 @@ from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import CLEANUP_LIMIT, check_running, done_within, finish_before_exit, may_wait
 from .._core.runtime import resolve as resolve_future
+from .._core.wakeups import wakeable_future
+from .._core.watch import EventBuffer
 from .._recipes.recipe import HoldKeeper
 from .._types import Data, State
 
@@ -75,6 +78,19 @@ async def finish(exchange: Exchange) -> None:
     except BaseException:
         exchange.give_up()
         raise
+
+
+async def wait_for_event(buffer: EventBuffer, limit: float) -> bool:
+    """Returns False if neither an event nor the end of the watch has arrived within `limit` seconds."""
+    woken, wake = wakeable_future()
+    try:
+        buffer.add_consumer(wake)
+        if math.isfinite(limit):
+            return await done_within(woken, limit)
+        await woken
+        return True
+    finally:
+        buffer.remove_consumer(wake)
 
 
 def wait_for_capacity(connection: Connection) -> None:

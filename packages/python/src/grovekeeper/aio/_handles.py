@@ -14,12 +14,12 @@ from .._core.runtime import Scope, is_interrupting, may_wait, now
 from .._core.session import SessionKeeper
 from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
-from .._errors import ClosedError, GroveError, LockLostError, OutcomeUnknownError
+from .._errors import ClosedError, GroveError, LockLostError, OutcomeUnknownError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
 from .._recipes.recipe import HoldKeeper
 from .._recipes.registration import InstanceKeeper
 from .._types import Data, Event
-from ._bridge import CALLS_OVERLAP, BodyGuard, finish, wait, wait_directly, wait_for_cleanup
+from ._bridge import CALLS_OVERLAP, BodyGuard, finish, wait, wait_directly, wait_for_cleanup, wait_for_event
 
 R = TypeVar("R", bound=Resource)
 H = TypeVar("H", bound="Handle[Any]")
@@ -156,7 +156,11 @@ class Watch(Handle[EventBuffer]):
         """Returns the next event. Raises WaitTimeoutError after `timeout` seconds; the watch remains usable."""
         deadline = now() + checked_wait(timeout)
         while (event := self._resource.take()) is None:
-            await wait(self._scope.submit(self._resource.fill(deadline - now())))
+            self._scope.check_usable()
+            if self._resource.has_ended:
+                await wait(self._scope.submit(self._resource.report_end()))
+            elif not await wait_for_event(self._resource, deadline - now()):
+                raise WaitTimeoutError("the wait timed out", self._resource.path)
         return event
 
     def __aiter__(self) -> Watch:
