@@ -44,31 +44,28 @@ export const lockSessionScenarios: Scenarios = {
     expect(await client.call('contend', { path, waiters: 100 })).toEqual({ acquired: 100, overlaps: 0 });
   },
 
-  "P6: after a grant, the cache shows the previous holder's writes": needing(
-    'sessionStream',
-    async ({ admin, clusters, connect, root }) => {
-      const [path, data] = [`${root}/lock`, `${root}/data`];
-      const paths = upTo(200).map((number) => `${data}/${number}`);
-      const [first, next] = [
-        await connect({ endpoints: [clusters.main.endpoint(1)] }),
-        await connect({ endpoints: [clusters.main.endpoint(2)] }),
-      ];
-      await first.call('create', { path: data, data: '' });
-      await first.call('multi', { parts: paths.map((each) => ({ op: 'create', path: each, data: '' })) });
-      const cache = await next.open('cache', { path: data });
-      for (const turn of upTo(HANDOVERS)) {
-        const value = String(turn).padEnd(200, '.');
-        const held = await first.open('lock', { path });
-        const waiting = next.open('lock', { path });
-        await eventually(() => childCount(admin, path), 2);
-        await first.call('multi', { parts: paths.map((each) => ({ op: 'setData', path: each, data: value })) });
-        const released = held.ask('release');
-        const granted = await waiting;
-        expect((await cache.ask('cached')).nodes[`${data}/200`]).toBe(btoa(value));
-        await Promise.all([released, granted.ask('release')]);
-      }
-    },
-  ),
+  "P6: after a grant, the cache shows the previous holder's writes": async ({ admin, clusters, connect, root }) => {
+    const [path, data] = [`${root}/lock`, `${root}/data`];
+    const paths = upTo(200).map((number) => `${data}/${number}`);
+    const [first, next] = [
+      await connect({ endpoints: [clusters.main.endpoint(1)] }),
+      await connect({ endpoints: [clusters.main.endpoint(2)] }),
+    ];
+    await first.call('create', { path: data, data: '' });
+    await first.call('multi', { parts: paths.map((each) => ({ op: 'create', path: each, data: '' })) });
+    const cache = await next.open('cache', { path: data });
+    for (const turn of upTo(HANDOVERS)) {
+      const value = String(turn).padEnd(200, '.');
+      const held = await first.open('lock', { path });
+      const waiting = next.open('lock', { path });
+      await eventually(() => childCount(admin, path), 2);
+      await first.call('multi', { parts: paths.map((each) => ({ op: 'setData', path: each, data: value })) });
+      const released = held.ask('release');
+      const granted = await waiting;
+      expect((await cache.ask('cached')).nodes[`${data}/200`]).toBe(btoa(value));
+      await Promise.all([released, granted.ask('release')]);
+    }
+  },
 
   "kazoo's naming creates a persistent path, and excludes the default naming": needing('kazooNaming', async ({ admin, client, root }) => {
     const path = `${root}/lock`;

@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import grove.v1.Coordination.*;
 import grove.v1.CoordinationServiceGrpc;
 import java.util.*;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A local copy of the readable znodes of a subtree. It follows all changes after a short delay, for which {@link #sync} waits, and never
  * shows a part of a multi. During an outage or a refusal, it keeps its state, and {@link #error} returns the refusal. A child's creation
  * or deletion does not update the parent's Stat.
+ *
+ * <p>While its client holds a lock, a leadership or a queue item, the cache shows everything that was written before the grant. The first
+ * read after a grant may therefore wait for the cluster, and throws {@code TIMEOUT} after the retry timeout.
  */
 public final class Cache implements AutoCloseable {
-    /** Receives the changes in order, on a thread of the library. The cache does not advance while a call runs, and logs what it throws. */
+    /** Receives the changes in order, on a thread of the library. A slow call delays later changes. What it throws is logged. */
     public interface Listener {
         /** Reports a znode's new state, which is empty if it was deleted or is no longer readable. */
         void onChange(String path, Optional<Node> node);
@@ -37,12 +39,14 @@ public final class Cache implements AutoCloseable {
     /** True if {@code pending} may remove znodes that it then adds again unchanged. */
     private boolean isReloading;
 
-    private Listener listener = (path, node) -> {};
+    /** Is null during the initial load. */
+    private Listener listener;
+
     private volatile GroveException error;
     /** The zxid as of which {@code nodes} is complete. */
     private volatile long zxid;
-
-    private volatile CountDownLatch nextAdvance = new CountDownLatch(1);
+    /** The number of the client's grants that no read needs to wait for. */
+    private volatile long grantsSeen;
 
     /** {@code depth} is the number of levels below the root, or 0 for all. */
     Cache(Znodes znodes, String root, int depth, Listener listener) throws InterruptedException {
@@ -64,39 +68,44 @@ public final class Cache implements AutoCloseable {
                         .build());
         load(znodes.deadline());
         this.listener = listener;
-        stream.follow("cache of " + root, () -> {}, this::accept, this::onRefusal);
+        stream.follow("cache of " + root, this::accept, this::onRefusal);
     }
 
-    /**
-     * Waits until the cache shows everything that its client has written, queued or read so far, and the writes of the previous holders of
-     * its locks. Throws the cache's {@link #error}, if it has one.
-     */
+    /** Waits until the cache shows everything that its client has written, queued or read so far. Throws the cache's {@link #error}. */
     public void sync() throws InterruptedException {
-        if (stream.isCalledByConsumer()) {
-            throw new IllegalStateException(
-                    "the cache of " + root + " cannot advance while its listener runs; call sync from another thread");
-        }
         Deadline deadline = znodes.deadline();
         core.guard.awaitWrites(deadline);
         long wanted = core.requests.seenZxid(deadline);
-        while (true) {
-            var advanced = nextAdvance;
-            GroveException refusal = error;
-            if (zxid >= wanted) {
-                return;
-            } else if (stream.isClosed() || refusal != null) {
-                throw GroveException.of(stream.isClosed() ? Failure.CLOSED : refusal.failure);
+        while (zxid < wanted) {
+            error().ifPresent(refusal -> {
+                throw GroveException.of(refusal.failure);
+            });
+            stream.catchUp(wanted, () -> zxid >= wanted || error().isPresent(), deadline);
+        }
+    }
+
+    /** Waits for the writes that precede the grants of the held locks. An outage ends the wait together with the lock. */
+    private void catchUpWithGrants() {
+        long grants = core.guard.grants.get();
+        if (grants == grantsSeen) {
+            return;
+        }
+        var deadline = new Deadline(core.settings.retryTimeout(), true, () -> false);
+        for (Lock lock : core.guard.held) {
+            BooleanSupplier isDone = () -> zxid >= lock.grantZxid || error().isPresent() || !lock.isHeld();
+            while (lock.claim.isLock() && !isDone.getAsBoolean()) {
+                Lifecycle.despiteInterrupt(() -> stream.catchUp(lock.grantZxid, isDone, deadline));
             }
-            if (!advanced.await(deadline.slice(Deadline.TICK), TimeUnit.NANOSECONDS)) {
-                // The zxid may belong to a change outside the subtree, which only the next bookmark would report.
-                stream.reopenIfBefore(wanted);
-            }
+        }
+        if (error == null) {
+            grantsSeen = grants;
         }
     }
 
     /** Returns a cached znode. The path is absolute, and must be within the cache's root. */
     public Optional<Node> get(String path) {
         checkPath(path);
+        catchUpWithGrants();
         synchronized (nodes) {
             return Optional.ofNullable(nodes.get(path));
         }
@@ -105,6 +114,7 @@ public final class Cache implements AutoCloseable {
     /** Returns the cached children of a znode, oldest first. */
     public List<Node> children(String path) {
         checkPath(path);
+        catchUpWithGrants();
         synchronized (nodes) {
             List<Node> children = childLists.computeIfAbsent(path, this::listChildren);
             if (children.isEmpty()) {
@@ -124,6 +134,7 @@ public final class Cache implements AutoCloseable {
 
     /** Returns all cached znodes, sorted by path. */
     public List<Node> nodes() {
+        catchUpWithGrants();
         return startingWith("/");
     }
 
@@ -165,7 +176,7 @@ public final class Cache implements AutoCloseable {
             boolean isNew = error == null || error.code() != e.code();
             error = e;
             if (isNew) {
-                Background.callListener(() -> listener.onError(e));
+                stream.callLater(() -> listener.onError(e));
             }
         }
     }
@@ -214,13 +225,8 @@ public final class Cache implements AutoCloseable {
         isReloading = false;
         error = null;
         zxid = asOf;
-        var advanced = nextAdvance;
-        nextAdvance = new CountDownLatch(1);
-        advanced.countDown();
-        for (Change change : changes) {
-            if (!stream.isClosed()) {
-                Background.callListener(() -> listener.onChange(change.path(), change.node()));
-            }
+        if (listener != null) {
+            changes.forEach(change -> stream.callLater(() -> listener.onChange(change.path(), change.node())));
         }
     }
 

@@ -32,10 +32,12 @@ public final class LeaderObserver implements AutoCloseable {
             Optional<Leader> next = leaderOf(response);
             if (!next.equals(leader)) {
                 leader = next;
-                listener.accept(next);
+                stream.callLater(() -> listener.accept(next));
             }
         };
-        stream.follow("observer of " + path, () -> listener.accept(leader), onResponse, refusal -> {});
+        Optional<Leader> first = leader;
+        stream.callLater(() -> listener.accept(first));
+        stream.follow("observer of " + path, onResponse, refusal -> {});
         return this;
     }
 

@@ -27,6 +27,9 @@ public final class Lock implements AutoCloseable {
     /** The thread that has acquired the lock. */
     final Thread acquirer = Thread.currentThread();
 
+    /** A zxid that includes the writes of all previous holders. */
+    final long grantZxid;
+
     private final long token;
     private final String node;
     /** Why the lock has ended, or null. */
@@ -38,12 +41,16 @@ public final class Lock implements AutoCloseable {
     Lock(Claim claim, long waitNanos) {
         this.claim = claim;
         token = claim.response.getToken();
+        grantZxid = claim.response.getZxid();
         node = claim.core.chroot.relative(claim.response.getZnode());
         claim.core.renewer.onHeld(this);
         if (claim.isPlainLock()) {
             claim.core.observer.onLockAcquired(waitNanos);
         }
         claim.core.guard.held.add(this);
+        if (claim.isLock()) {
+            claim.core.guard.grants.incrementAndGet();
+        }
     }
 
     /** Returns the fencing token, which is greater for each later holder. Make your resource reject smaller tokens. */

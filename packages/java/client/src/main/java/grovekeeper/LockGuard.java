@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps a write that begins under a lock from taking effect under the next holder. The write is conditional on the lock's
@@ -13,6 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LockGuard {
     /** The locks that the application has not released, including lost ones, and the current registrations. */
     final Set<Lock> held = ConcurrentHashMap.newKeySet();
+
+    /** Counts the locks that were added to {@code held}, so that a cache need not search it for each read. */
+    final AtomicLong grants = new AtomicLong();
 
     private final Set<Write> running = ConcurrentHashMap.newKeySet();
 

@@ -9,9 +9,10 @@ import grove.v1.Coordination.CallOptions;
 import grove.v1.Coordination.WatchResponse;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.*;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -58,7 +59,14 @@ final class Subscription<Q extends Message, R extends Message> {
     /** The nanoseconds for which the next response has been awaited on an uncongested link. */
     private long silence;
 
-    private Runnable delivery;
+    /** Is held from taking a response until the consumer has it, so that several threads pass responses on in order. */
+    private final ReentrantLock passing = new ReentrantLock();
+    /** Calls of the application's listener. A slow listener leaves the later responses unread, unless a reader catches up. */
+    private final Deque<Runnable> callbacks = new ArrayDeque<>();
+
+    private String name;
+    private Consumer<R> consumer;
+    private Consumer<GroveException> refusalConsumer;
     private boolean isDelivering;
     private Thread deliverer;
     private String loggedError;
@@ -190,15 +198,13 @@ final class Subscription<Q extends Message, R extends Message> {
     }
 
     /** Opens the stream again after its last response, unless it was opened after the client had seen the zxid. */
-    void reopenIfBefore(long zxid) {
-        streams.locked(() -> {
-            if (rpc != null && !isPaused && openedZxid < zxid) {
-                Rpc<R> open = rpc;
-                rpc = null;
-                open.cancel();
-                reopen(0);
-            }
-        });
+    private void reopenIfBefore(long zxid) {
+        if (rpc != null && openedZxid < zxid) {
+            Rpc<R> open = rpc;
+            rpc = null;
+            open.cancel();
+            reopen(0);
+        }
     }
 
     /** Drops the unread responses, which the cluster sends again on demand. */
@@ -267,9 +273,48 @@ final class Subscription<Q extends Message, R extends Message> {
         return response;
     }
 
-    /** Calls {@code first}, and then passes on the responses and refusals, one at a time, on the threads for callbacks. */
-    void follow(String name, Runnable first, Consumer<R> onResponse, Consumer<GroveException> onRefusal) {
-        Runnable step = () -> {
+    /** Passes on the responses and refusals, one at a time. The consumers must run application code with {@link #callLater}. */
+    void follow(String name, Consumer<R> onResponse, Consumer<GroveException> onRefusal) {
+        streams.locked(() -> {
+            this.name = name;
+            consumer = onResponse;
+            refusalConsumer = onRefusal;
+            wakeReader();
+        });
+    }
+
+    /** Runs a callback after the earlier ones, on a thread for callbacks. */
+    void callLater(Runnable callback) {
+        streams.locked(() -> {
+            callbacks.add(callback);
+            wakeReader();
+        });
+    }
+
+    /** Passes on responses until the consumer has reached a zxid that the client has seen, or {@code isDone} for another reason. */
+    void catchUp(long zxid, BooleanSupplier isDone, Deadline deadline) throws InterruptedException {
+        // This thread does the work, because the listener may be busy, or waiting for this thread.
+        while (!isDone.getAsBoolean()) {
+            long slice = deadline.slice(Deadline.TICK);
+            passOn();
+            streams.lock.lock();
+            try {
+                if (unread.isEmpty() && !isSuspended && !isDone.getAsBoolean()) {
+                    // The zxid may belong to a change that the stream ignores, which only its next bookmark would
+                    // report.
+                    reopenIfBefore(zxid);
+                    changed.awaitNanos(slice);
+                }
+            } finally {
+                streams.lock.unlock();
+            }
+        }
+    }
+
+    /** Passes on the next response or refusal, if one has arrived. */
+    private void passOn() {
+        passing.lock();
+        try {
             R response;
             streams.lock.lock();
             try {
@@ -279,38 +324,42 @@ final class Subscription<Q extends Message, R extends Message> {
             }
             if (response != null) {
                 loggedError = null;
-                onResponse.accept(response);
+                consumer.accept(response);
             }
-        };
-        streams.locked(() -> {
-            delivery = () -> {
-                try {
-                    step.run();
-                } catch (GroveException e) {
-                    if (!isClosed()) {
-                        if (!e.getMessage().equals(loggedError)) {
-                            LOG.warn("The {} has failed, and is retried every second: {}", name, e.getMessage());
-                        }
-                        loggedError = e.getMessage();
-                        onRefusal.accept(e);
-                    }
+        } catch (GroveException e) {
+            if (!isClosed()) {
+                if (!e.getMessage().equals(loggedError)) {
+                    LOG.warn("The {} has failed, and is retried every second: {}", name, e.getMessage());
                 }
-            };
-            isDelivering = core.callbacks.offer(() -> deliver(first));
-        });
+                loggedError = e.getMessage();
+                refusalConsumer.accept(e);
+            }
+        } finally {
+            passing.unlock();
+            streams.locked(changed::signalAll);
+        }
     }
 
     private void wakeReader() {
         changed.signalAll();
-        if (delivery != null && !isDelivering && !isClosed() && (isSuspended || !unread.isEmpty())) {
-            isDelivering = core.callbacks.offer(() -> deliver(delivery));
+        boolean hasWork = isSuspended || !unread.isEmpty() || !callbacks.isEmpty();
+        if (consumer != null && !isDelivering && !isClosed() && hasWork) {
+            isDelivering = core.callbacks.offer(this::deliver);
         }
     }
 
-    private void deliver(Runnable task) {
-        streams.locked(() -> deliverer = Thread.currentThread());
-        if (!isClosed()) {
-            Background.callListener(task);
+    private void deliver() {
+        List<Runnable> due = new ArrayList<>();
+        Background.callListener(this::passOn);
+        streams.locked(() -> {
+            deliverer = Thread.currentThread();
+            due.addAll(callbacks);
+            callbacks.clear();
+        });
+        for (Runnable callback : due) {
+            if (!isClosed()) {
+                Background.callListener(callback);
+            }
         }
         streams.locked(() -> {
             deliverer = null;
@@ -319,13 +368,8 @@ final class Subscription<Q extends Message, R extends Message> {
         });
     }
 
-    boolean isCalledByConsumer() {
-        streams.lock.lock();
-        try {
-            return Thread.currentThread().equals(deliverer);
-        } finally {
-            streams.lock.unlock();
-        }
+    private boolean isCalledByListener() {
+        return Thread.currentThread().equals(deliverer);
     }
 
     private void setPaused(boolean paused) {
@@ -350,24 +394,25 @@ final class Subscription<Q extends Message, R extends Message> {
         return response instanceof WatchResponse watch ? watch.getCursor() : ByteString.EMPTY;
     }
 
-    /** Ends the stream, and interrupts the consumer. */
+    /** Ends the stream, and interrupts the listener. */
     void stop() {
         isClosed = true;
         drop();
+        callbacks.clear();
         streams.remove(this);
         changed.signalAll();
-        if (deliverer != null && !isCalledByConsumer()) {
+        if (deliverer != null && !isCalledByListener()) {
             deliverer.interrupt();
         }
     }
 
-    /** Also waits for a consumer that runs on another thread. */
+    /** Also waits for a listener that runs on another thread. */
     void close() {
         streams.locked(() -> {
             stop();
             Lifecycle.despiteInterrupt(() -> {
                 long left = Lifecycle.CLOSE_WAIT.toNanos();
-                while (left > 0 && deliverer != null && !isCalledByConsumer()) {
+                while (left > 0 && deliverer != null && !isCalledByListener()) {
                     left = changed.awaitNanos(left);
                 }
             });

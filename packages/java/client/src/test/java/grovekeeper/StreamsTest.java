@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.*;
 import grovekeeper.GroveException.Code;
 import grovekeeper.junit.GroveExtension;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,72 @@ class StreamsTest {
             relay.silenceConnections();
             other.put("/many", bytes(""));
             assertTrue(changes.await(15, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aHolderSeesThePreviousHoldersWritesInACacheWhoseListenerIsBlocked() throws Exception {
+        try (var grove = builder(replica.endpoints()).connect();
+                var other = builder(replica.endpoints()).connect()) {
+            var unblocked = new Semaphore(0);
+            var reported = new LinkedBlockingQueue<String>();
+            Cache cache = grove.cache("/handover", (path, node) -> {
+                reported.add(node.orElseThrow().text());
+                unblocked.acquireUninterruptibly();
+            });
+            other.put("/handover", bytes("blocking"));
+            assertEquals("blocking", reported.take());
+            List<String> values = List.of("a", "b", "c");
+            for (String value : values) {
+                try (var previous = other.lock("/handover-lock")) {
+                    other.put("/handover", bytes(value));
+                }
+                try (var lock = grove.lock("/handover-lock")) {
+                    Thread.currentThread().interrupt();
+                    assertEquals(value, cache.get("/handover").orElseThrow().text());
+                    assertTrue(Thread.interrupted());
+                }
+            }
+            unblocked.release(4);
+            assertEquals(values, List.of(reported.take(), reported.take(), reported.take()));
+        }
+    }
+
+    @Test
+    void aListenerThatAcquiresALockSeesThePreviousHoldersWrites() throws Exception {
+        try (var grove = builder(replica.endpoints()).connect();
+                var other = builder(replica.endpoints()).connect()) {
+            var cache = new CompletableFuture<Cache>();
+            var seen = new CompletableFuture<List<String>>();
+            cache.complete(grove.cache(
+                    "/nested",
+                    (path, node) -> assertDoesNotThrow(() -> {
+                        try (var lock = grove.lock("/nested-lock")) {
+                            seen.complete(cache.get().children("/nested").stream()
+                                    .map(Node::path)
+                                    .toList());
+                        }
+                    })));
+            try (var previous = other.lock("/nested-lock")) {
+                other.put("/nested", bytes(""));
+                other.put("/nested/last", bytes(""));
+            }
+            assertEquals(List.of("/nested/last"), seen.get());
+        }
+    }
+
+    @Test
+    void aCacheKeepsItsStateIfAnOutageFollowsAGrant() throws Exception {
+        try (var relay = new Relay(replica.endpoints());
+                var grove = builder(relay.endpoints())
+                        .sessionTimeout(Duration.ofSeconds(4))
+                        .connect()) {
+            grove.put("/outage", bytes("kept"));
+            Cache cache = grove.cache("/outage");
+            grove.lock("/outage-lock");
+            relay.silence();
+            assertEquals("kept", cache.get("/outage").orElseThrow().text());
+            relay.resume();
         }
     }
 
