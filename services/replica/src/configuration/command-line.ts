@@ -3,6 +3,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cleanSetting } from '@grove/wire';
+import { misspelledVariables } from './misspelled-variables';
 import type { Setting } from './setting-kinds';
 import { environmentName, removedSettings, settingGroups, settings, type SettingName, type SettingValues } from './settings';
 import { numberHint, strayArgumentMessage, unknownOptionHint } from './usage-hints';
@@ -28,6 +29,9 @@ export type EarlyExit =
 /** The value of each setting that is not specified, including the settings for which `--help` shows no default. */
 const unset = Object.fromEntries([...settings].map(([flag, { initial }]) => [flag, initial]));
 
+/** For a Service named grove-client, Kubernetes sets GROVE_CLIENT_PORT=tcp://HOST:PORT. */
+const SERVICE_LINK = /^(tcp|udp|sctp):\/\//;
+
 /** Flags take precedence over variables. `args` excludes the Node.js executable and the script. */
 export function parseCommandLine(args: readonly string[], environment: Environment, version: string): ParsedSettings | EarlyExit {
   const removed = [
@@ -43,6 +47,7 @@ export function parseCommandLine(args: readonly string[], environment: Environme
   try {
     command.parse([...args], { from: 'user' });
     addEnvironment(command, environment);
+    rejectMisspellings(command, environment);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { type: 'text', text: printed };
@@ -111,9 +116,17 @@ function addEnvironment(command: Command, environment: Environment): void {
     const envValue = cleanVariable(flag, setting, environment[environmentName(flag)] ?? '', command);
     // Treat an empty variable as unset, because a deployment manifest cannot omit a variable conditionally.
     if (envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
-    // For a Service named grove-client, Kubernetes sets GROVE_CLIENT_PORT=tcp://HOST:PORT.
-    if (flag.endsWith('-port') && /^(tcp|udp|sctp):\/\//.test(envValue)) continue;
+    if (flag.endsWith('-port') && SERVICE_LINK.test(envValue)) continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
+  }
+}
+
+/** If the setting is specified too, a similar variable belongs to something else, such as GROVE_REPLICAS in a script. */
+function rejectMisspellings(command: Command, environment: Environment): void {
+  for (const [name, flag] of misspelledVariables(Object.keys(environment))) {
+    const value = cleanSetting(environment[name] ?? '');
+    if (value === '' || SERVICE_LINK.test(value) || (command.getOptionValueSource(flag) ?? 'default') !== 'default') continue;
+    throw new CommanderError(2, 'grove.environment', `${name} is not a setting; use ${environmentName(flag)}, or unset it.`);
   }
 }
 

@@ -30,3 +30,27 @@ test('the variables of Services named grove-client and grove-peer do not set the
   const result = readConfiguration(required, links, 'host', '0');
   expect(result).toMatchObject({ configuration: { clientPort: 7410, peerPort: 7420 } });
 });
+
+test.each([
+  ['GROVE_CLIENT_TLS_REQUIRED', 'GROVE_CLIENT_TLS_REQUIRE'],
+  ['GROVE_BAKCUP_URL', 'GROVE_BACKUP_URL'],
+  ['GROVE_BACKUP_URI', 'GROVE_BACKUP_URL'],
+  ['GROOVE_LOGLEVEL', 'GROVE_LOG_LEVEL'],
+  ['grove_audit_log', 'GROVE_AUDIT_LOG'],
+  ['GROVE_AUDIT_LOG_FILE', 'GROVE_AUDIT_LOG'],
+  ['GROVE_MAX_MEMORY', 'GROVE_MEMORY_MAX_BYTES'],
+])('the misspelled variable %s is rejected', (name, intended) => {
+  const message = `${name} is not a setting; use ${intended}, or unset it.`;
+  expect(readConfiguration(required, { [name]: 'secret' }, 'host', '0')).toEqual({ type: 'mistake', message });
+});
+
+test.each([
+  ['clients', 'ENDPOINTS AUTH AUTH_FILE TOKEN_FILE CHROOT CLIENT_NAME CLUSTER_ID TLS_CA TLS_CERT TLS_KEY TLS_SERVER_NAME', 'x'],
+  ['the CLI', 'FROM_AUTH FROM_TLS_CA TO_TLS_KEY LOCK_PATH LOCK_TOKEN WATCH_PATH', 'x'],
+  ['scripts', 'HOME VERSION REPLICAS HTTP_HOST', 'x'],
+  ['Services', 'PORT PEERS_PORT PORT_7410_TCP PEER_SERVICE_PORT', 'tcp://10.0.0.1:80'],
+  ['an empty value', 'BACKUP_URI', ''],
+])('variables are not taken for misspellings: %s', (_, names, value) => {
+  const environment = Object.fromEntries(names.split(' ').map((name) => [`GROVE_${name}`, value]));
+  expect(readConfiguration(required, environment, 'host', '0')).toMatchObject({ type: 'configuration' });
+});
