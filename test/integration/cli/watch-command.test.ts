@@ -26,19 +26,25 @@ const PRINT = 'echo "$GROVE_WATCH_EXISTS:$(cat)"';
 const watch = (args: string, script: string, environment = {}): BackgroundGrove =>
   new BackgroundGrove(cluster, ['watch', ...args.split(' '), '--', 'sh', '-c', script], environment);
 
-test('the command runs for a missing, created, changed and deleted znode, but not for its children', async () => {
+test('the command runs for a created and changed znode, but not for a missing one or for its children', async () => {
   const watching = watch('/life', PRINT);
-  await watching.shows('out', 'false:\n');
+  await watching.shows('err', '/life does not exist; waiting');
   await client.create('/life', '$(touch injected)');
   await watching.shows('out', 'true:$(touch injected)\n');
   await client.create('/life/child', 'ignored');
   await client.setData('/life', '');
   await watching.shows('out', 'true:\n');
   await client.delete('/life', { subtree: true });
-  await watching.shows('out', 'false:\n', 2);
   await watching.shows('err', '/life does not exist', 2);
-  expect(await watching.stop()).toMatchObject({ code: 0, out: 'false:\ntrue:$(touch injected)\ntrue:\nfalse:\n' });
+  expect(await watching.stop()).toMatchObject({ code: 0, out: 'true:$(touch injected)\ntrue:\n' });
   expect(readdirSync(watching.directory)).toEqual([]);
+});
+
+test('--count waits for a missing znode', async () => {
+  const watching = watch('/late -n 1', PRINT);
+  await watching.shows('err', '/late does not exist');
+  await client.create('/late', 'x');
+  expect(await watching.ended).toMatchObject({ code: 0, out: 'true:x\n' });
 });
 
 test('binary data of the maximum size arrives unchanged through /dev/stdin, need not be read, and leaves no file', async () => {
@@ -123,7 +129,7 @@ test('the watch ends after the reader of its output has exited', async () => {
 });
 
 test('SIGUSR2 between runs is ignored, and the command is terminated if grove is killed', async () => {
-  const watching = watch('/killed', `${PRINT}; [ "$GROVE_WATCH_EXISTS" = false ] && trap '' USR2 || exec sleep 600`);
+  const watching = watch('/killed --json', `${PRINT}; [ "$GROVE_WATCH_EXISTS" = false ] && trap '' USR2 || exec sleep 600`);
   await watching.shows('out', 'false:');
   const children = `/proc/${watching.process.pid}/task/${watching.process.pid}/children`;
   if (process.platform === 'linux') await until('the run has ended', WAIT_MS, () => readFileSync(children, 'utf8') === '');

@@ -82,14 +82,20 @@ async function runAfterChanges(watching: Watching): Promise<number> {
   cache.onChange(() => changed.set());
   let retryMs = RETRY_MS_MIN;
   let existed = true;
-  for (let runs = 1; ; runs++) {
+  for (let runs = 0; ; ) {
     const { input, exists } = await afterPendingEvents(grove, stopping, () => {
       changed.clear();
       return { input: inputOf(watching), exists: cache.get() !== undefined };
     });
     stopping.throwIfAborted();
-    if (existed && !exists) terminal.note(`grove: ${cache.path} does not exist; running the command with GROVE_WATCH_EXISTS=false`);
+    const action = input === undefined ? 'waiting until it is created' : 'running the command with GROVE_WATCH_EXISTS=false';
+    if (existed && !exists) terminal.note(`grove: ${cache.path} does not exist; ${action}`);
     existed = exists;
+    if (input === undefined) {
+      await changed.wait(stopping);
+      continue;
+    }
+    runs++;
     // A mistake in the setup ends the watch. Later, the same error is probably temporary, such as a script that is being replaced.
     const code = await runOnce(watching, input, exists).catch((error: unknown) => {
       if (runs === 1) throw error;
@@ -152,10 +158,13 @@ async function runOnce({ context, grove, cache, command }: Watching, input: Uint
   }
 }
 
-/** Returns the command's standard input: the znode's data or, with --recursive or --json, a JSON object. */
-function inputOf({ context, cache, options }: Watching): Uint8Array {
+/**
+ * Returns the command's standard input: the znode's data or, with --recursive or --json, a JSON object. Only JSON can describe a missing
+ * znode: the command would take empty input for the data.
+ */
+function inputOf({ context, cache, options }: Watching): Uint8Array | undefined {
   const isRecursive = options.recursive === true;
-  if (!isRecursive && context.output !== 'json') return cache.get()?.data ?? new Uint8Array(0);
+  if (!isRecursive && context.output !== 'json') return cache.get()?.data;
   const jsonOf = (path: string): object => {
     const znode = cache.get(path);
     const children = cache.children(path).map((child) => child.path);

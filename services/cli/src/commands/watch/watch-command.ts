@@ -10,7 +10,7 @@ With COMMAND, grove prints no events. It runs COMMAND for the current state, and
 overlap: all changes during a run lead to one more run, with the newest state.
 
 Standard input of COMMAND:
-  by default   the znode's data, byte for byte; empty if the znode does not exist
+  by default   the znode's data, byte for byte. COMMAND does not run while the znode does not exist.
   with --json  {"path", "name", "data", "encoding"}. The encoding is "utf8", or "base64" for binary data. If the
                znode does not exist, "data" is null.
   with -r      the same object, with a nested "children" array, sorted by name. Unreadable znodes and their
