@@ -37,8 +37,10 @@ test('a refusal distinguishes a wrong superuser credential from a missing one', 
       silence: { kind: 'refuses', reason: 'denied' },
     },
   ];
-  expect(() => requireSuperuser({ auth: [] }, probed)).toThrow('denied; authenticate with');
-  expect(() => requireSuperuser({ auth: [{ scheme: 'digest', credential: 'admin:wrong' }] }, probed)).toThrow(
+  expect(() => requireSuperuser({ auth: [], connection: {} }, probed)).toThrow('denied; authenticate with --tls-cert, --token-file');
+  const connection = { tls: { certFile: 'client.crt', keyFile: 'client.key' } };
+  expect(() => requireSuperuser({ auth: [], connection }, probed)).toThrow("not accepted as the superuser's");
+  expect(() => requireSuperuser({ auth: [{ scheme: 'digest', credential: 'admin:wrong' }], connection: {} }, probed)).toThrow(
     "not accepted as the superuser's",
   );
 });
@@ -48,5 +50,5 @@ test('a credential that was not verified in time is not reported as wrong', () =
   const probed: ProbedReplica[] = [
     { endpoint: '127.0.0.1:7411', replica: 1, status: null, examination: null, clockAheadMs: null, silence },
   ];
-  expect(() => requireSuperuser({ auth: [{ scheme: 'password', credential: 'ann:right' }] }, probed)).toThrow('are queued; retry later');
+  expect(() => requireSuperuser({ auth: [{ scheme: 'password', credential: 'ann:right' }], connection: {} }, probed)).toThrow('are queued; retry later');
 });

@@ -69,7 +69,7 @@ function superuserRemedy({ auth, connection }: Pick<Context, 'auth' | 'connectio
   const login = "pass --auth digest:USER:PASSWORD (GROVE_AUTH) for the user in the replicas' --superuser-digest";
   if (auth.length > 0) return `add your identity to the admin role, or ${login}`;
   return subject === ''
-    ? `${login}, or log in as a member of the admin role`
+    ? `${login}, or a superuser's --tls-cert or --token-file`
     : `add x509:${subject} to the admin role or --superuser-x509, or ${login}`;
 }
 

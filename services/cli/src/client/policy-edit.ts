@@ -2,7 +2,7 @@ import { ErrorCode, GroveError, changePolicy, readPolicy, type AccessPolicy, typ
 import { inParallel } from '@grove/subtree';
 import { parentOf, policyMistakes } from '@grove/wire';
 import { withClient, type Context } from './context';
-import { CliError } from '../errors/cli-error';
+import { LOGIN_HINT, CliError } from '../errors/cli-error';
 import { pathList } from '../output/path-lists';
 
 const READS_AT_A_TIME = 128;
@@ -11,7 +11,7 @@ const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
   [
     ErrorCode.NOAUTH,
-    'only administrators can view or change the access policy; authenticate with --auth password:USER:PASSWORD or GROVE_AUTH',
+    `only administrators can view or change the access policy; ${LOGIN_HINT}`,
   ],
   [ErrorCode.DATATOOLARGE, 'the policy would exceed the znode size limit (1 MiB by default); use roles and groups to shorten it'],
 ]);

@@ -24,7 +24,8 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
 
 const IDENTITY_HINT = 'compare `grove whoami` with `grove access show`, or authenticate with --auth';
 const UNKNOWN_OUTCOME_HINT = 'the change may have been applied, or may be applied later, so a read that shows no change is not final';
-const LOGIN_HINT = 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD';
+export const LOGIN_HINT =
+  'authenticate with --tls-cert, --token-file, --auth-file, --auth password:USER:PASSWORD or --auth digest:USER:PASSWORD';
 export const LOCAL_CLUSTER_HINT = ', or start a local cluster with `grove start`';
 const NO_REPLICA_HINT = `check that a replica is running at --endpoints (GROVE_ENDPOINTS)${LOCAL_CLUSTER_HINT}`;
 
@@ -55,7 +56,7 @@ const remedies: Readonly<Record<string, string>> = {
   UNSUPPORTED_SCHEME:
     'start the credential in --auth, GROVE_AUTH or --auth-file with its scheme: digest:USER:PASSWORD for the superuser and digest ACLs, password:USER:PASSWORD for a user of `grove access`, or bearer:TOKEN',
   WRONG_PASSWORD: 'check --auth, --auth-file or GROVE_AUTH; the superuser of --superuser-digest needs digest:USER:PASSWORD',
-  SUPERUSER_REQUIRED: 'pass --auth digest:USER:PASSWORD or set GROVE_AUTH',
+  SUPERUSER_REQUIRED: LOGIN_HINT,
 };
 
 /** grpc-js reports the socket's and the TLS library's errors only as text. The first match wins. */

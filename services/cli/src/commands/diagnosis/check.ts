@@ -5,7 +5,7 @@ import { unlessInterrupted } from '../../client/context';
 import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
 import { probeAgain, probeAllReplicas } from '../../diagnostics/probe-replicas';
-import { CliError } from '../../errors/cli-error';
+import { CliError, LOGIN_HINT } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import type { Piece } from '../../output/piece';
@@ -28,7 +28,7 @@ export async function check(context: Context): Promise<number> {
 }
 
 /** Throws if no replica returned diagnostics and at least one replica denied the request, or could not verify the credential. */
-export function requireSuperuser({ auth }: Pick<Context, 'auth'>, probed: readonly ProbedReplica[]): void {
+export function requireSuperuser({ auth, connection }: Pick<Context, 'auth' | 'connection'>, probed: readonly ProbedReplica[]): void {
   if (probed.some(({ examination }) => examination !== null)) return;
   const [refusal, delay] = ['refuses', 'unverified'].map((kind) => probed.find(({ silence }) => silence?.kind === kind)?.silence?.reason);
   if (refusal === undefined) {
@@ -36,9 +36,9 @@ export function requireSuperuser({ auth }: Pick<Context, 'auth'>, probed: readon
     throw new CliError(`${delay}; retry later, and if you use a token, check that the replicas can reach its issuer`);
   }
   const remedy =
-    auth.length === 0
-      ? 'authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH'
-      : "the given credential was not accepted as the superuser's; check --auth (GROVE_AUTH), --auth-file or --token-file";
+    auth.length === 0 && connection.tls?.certFile === undefined
+      ? LOGIN_HINT
+      : "the given credential was not accepted as the superuser's; `grove whoami` shows your identities";
   throw new CliError(`${refusal}; ${remedy}`);
 }
 
