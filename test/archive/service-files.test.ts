@@ -23,6 +23,16 @@ test.each(['systemd/grove.service', 'systemd/grove.env', 'compose/compose.yaml']
   expect(unknownSettings(`deploy/${file}`)).toEqual([]);
 });
 
+test('the systemd unit waits for the quorum, and lets the shutdown finish afterwards', () => {
+  const unit = read('deploy/systemd/grove.service');
+  const environment = Object.fromEntries([...unit.matchAll(/^Environment=(\w+)=(\S+)/gm)].map(([, name = '', value]) => [name, value]));
+  const result = readConfiguration(['--replica', '1', '--members', '1=a:7420'], environment, 'host', version);
+  if (result.type !== 'configuration') throw new Error(JSON.stringify(result));
+  const { shutdownQuorumWaitMs, shutdownTimeoutMs } = result.configuration;
+  expect(shutdownQuorumWaitMs).toBeGreaterThan(0);
+  expect(Number(/^TimeoutStopSec=(\d+)$/m.exec(unit)?.[1]) * 1_000).toBeGreaterThan(shutdownQuorumWaitMs + shutdownTimeoutMs);
+});
+
 describe('the Compose file', () => {
   const { services } = parse(read('deploy/compose/compose.yaml'), { merge: true }) as { readonly services: Record<string, Service> };
 
