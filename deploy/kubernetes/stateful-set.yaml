@@ -222,6 +222,9 @@ spec:
               port: http
             periodSeconds: 1
             timeoutSeconds: 2
+          resizePolicy:
+            - resourceName: memory
+              restartPolicy: RestartContainer
           resources:
             limits:
               memory: 2Gi

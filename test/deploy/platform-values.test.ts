@@ -150,10 +150,10 @@ for (const helm of ['helm', 'helm3']) {
       expect(claims.map((claim) => claim?.spec?.storageClassName)).toEqual([expected, expected]);
     });
 
-    it('sets a resize policy only on request', () => {
+    it('restarts a replica after a memory resize by default', () => {
       const policyOf = (values: Record<string, unknown>) => pods(render(values))[0]?.spec?.containers[0]?.resizePolicy;
-      expect(policyOf({})).toBeUndefined();
-      expect(policyOf({ restartOnMemoryResize: true })).toEqual([{ resourceName: 'memory', restartPolicy: 'RestartContainer' }]);
+      expect(policyOf({ restartOnMemoryResize: false })).toBeUndefined();
+      expect(policyOf({})).toEqual([{ resourceName: 'memory', restartPolicy: 'RestartContainer' }]);
     });
 
     it("combines the replicas' values with the chart's own", () => {

@@ -93,7 +93,7 @@ describe('required client certificates, from an existing issuer', () => {
 describe('the resize policy', () => {
   const namespace = useNamespace('resize');
 
-  test('is not needed to run a cluster', async () => {
+  test('is accepted by Kubernetes', async () => {
     await namespace.run('helm install grove deploy/helm/grove --wait --set backup.enabled=true');
     await namespace.grove('create /hello world');
     await expectOperable(namespace);

@@ -206,7 +206,8 @@ resources:
   requests: { cpu: 100m, memory: 256Mi }
   limits: { memory: 1Gi }
 # Restart the container when its pod's memory is resized in place, so that the replica derives its limits again.
-restartOnMemoryResize: false
+# Kubernetes before 1.33 drops the field, which Argo CD can report as a difference.
+restartOnMemoryResize: true
 
 # preferred: place replicas on different nodes if possible. required: never place two replicas on one node.
 podAntiAffinity: preferred
