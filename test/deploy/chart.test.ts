@@ -112,7 +112,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     'renders consistent objects for every pair of features, with tls.mode=%s',
     (mode) => {
       for (const enabled of pairwiseFeatures) {
-        const objects = renderChart([...enabled, `tls.mode=${mode}`]);
+        const objects = renderChart(['networkPolicy.enabled=false', ...enabled, `tls.mode=${mode}`]);
         const faults = [
           ...objects.filter(isBuiltIn).flatMap((object) => schemaViolation({ file: 'chart', object }) ?? []),
           ...brokenReferences(objects, mode === 'secrets' ? ['grove-client-tls', 'grove-peer-tls'] : []),
@@ -126,7 +126,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
   it.each([
     ['', { tls: true, superuser: true, policy: true, insecure: false }],
     ['networkPolicy.enabled=false,tls.peers=false', { tls: true, superuser: true, policy: false, insecure: true }],
-    ['tls.mode=secrets', { tls: true, superuser: true, policy: false, insecure: false }],
+    ['tls.mode=secrets,networkPolicy.enabled=true', { tls: true, superuser: true, policy: true, insecure: false }],
     ['tls.mode=disabled', { tls: false, superuser: false, policy: false, insecure: true }],
   ])('with "%s" has %j', (setting, expected) => {
     const objects = renderChart([setting]);
@@ -214,7 +214,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
   });
 
   it.each(['auto', 'cert-manager'])('requests certificates for every name that clients and peers use, with tls.mode=%s', (mode) => {
-    const objects = renderChart([`tls.mode=${mode}`]);
+    const objects = renderChart([`tls.mode=${mode}`, 'networkPolicy.enabled=true']);
     const plans = (ofKind<IDeployment>(objects, 'Deployment')[0]?.spec?.template.spec?.containers[0]?.args ?? [])
       .map((arg) => JSON.parse(arg.replaceAll('$(NAMESPACE)', 'prod')) as { secret: string; names: string[] })
       .map(({ secret, names }) => ({ spec: { secretName: secret, dnsNames: names } }));
@@ -308,6 +308,8 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     ['tls.lifetimeMinutes=1', /lifetimeMinutes/],
     ['tls.mode=secrets,tls.requireClientCertificates=true', /tls.cliSecret/],
     ['tls.issuerRef.name=company', /tls.mode=cert-manager/],
+    ['tls.mode=secrets', /Set networkPolicy.enabled/],
+    ['tls.mode=cert-manager', /Set networkPolicy.enabled/],
     ['serviceAccount.create=false', /serviceAccount.name/],
     ['persistence.enabled=false', /lose acknowledged writes/],
     ['image.digest=abc', /digest/],

@@ -12,9 +12,11 @@ import { ReleasedFile, releasedProgram } from '../compat/release';
 import { AS_INSTALL, chartDirectory, objectsFrom, ofKind, type KubernetesObject } from './chart';
 import { isBuiltIn, schemaViolation } from './kubernetes-schema';
 
+const networkPolicy = { enabled: true };
 /** Enables every kind of pod, except that of tls.mode=auto. */
 const allPods = {
   tls: { mode: 'secrets' },
+  networkPolicy,
   backup: { enabled: true },
   zookeeper: { enabled: true },
   migration: { enabled: true, statefulSet: 'zk', replicaCount: 1 },
@@ -95,7 +97,7 @@ for (const helm of ['helm', 'helm3']) {
       role === 'chart' ? template(chartDirectory, { global, ...values }, options) : template(parent, { global, grove: values }, options);
 
     it.each(['auto', 'cert-manager'])('renders tls.mode=%s repeatably, without a password, a key or a test pod', (mode) => {
-      const values = { backup: { enabled: true }, tls: { mode } };
+      const values = { backup: { enabled: true }, tls: { mode }, networkPolicy };
       const objects = render(values, []);
       expect(render(values, [])).toEqual(objects);
       expect(objects.filter((object) => 'data' in object).map(({ metadata }) => metadata.name)).toEqual(['grove-name-cannot-change']);
@@ -227,7 +229,7 @@ for (const helm of ['helm', 'helm3']) {
       [{}, ['https', 'tls', 'http', 'tls']],
       [{ mode: 'secrets', allowPlaintext: { clients: true, peers: true } }, ['https', 'tcp', 'http', 'tcp']],
     ])('declares the protocols of tls=%j', (tls, expected) => {
-      const services = ofKind<IService>(render({ tls, zookeeper: { enabled: true } }), 'Service');
+      const services = ofKind<IService>(render({ tls, networkPolicy, zookeeper: { enabled: true } }), 'Service');
       expect(services.map(({ spec }) => spec?.ports?.map(({ appProtocol }) => appProtocol))).toEqual([
         expected,
         [expected[0], expected[3]],
@@ -242,6 +244,7 @@ for (const helm of ['helm', 'helm3']) {
       const objects = render({
         ...values,
         backup: { enabled: true },
+        networkPolicy,
         tls: { ...tls, mode: 'cert-manager', issuerRef: { name: 'company' } },
       });
       const certificates = ofKind<{ spec: { secretName: string; issuerRef: { name: string } } }>(objects, 'Certificate');

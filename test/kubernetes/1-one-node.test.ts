@@ -44,7 +44,7 @@ test('a reinstallation keeps the data, and works with existing TLS Secrets', asy
   const id = await namespace.clusterId();
   await namespace.run(`helm uninstall grove --wait
     kubectl wait --for=delete pod/grove-0 pod/grove-1 pod/grove-2 --timeout=1m
-    helm install grove deploy/helm/grove --set tls.mode=secrets --wait
+    helm install grove deploy/helm/grove --set tls.mode=secrets,networkPolicy.enabled=false --wait
     helm test grove`);
   expect([await namespace.grove('get /hello'), await namespace.clusterId()]).toEqual(['world', id]);
 });

@@ -71,8 +71,10 @@ describe('required client certificates, from an existing issuer', () => {
   const namespace = useNamespace('mutual-tls');
 
   test("admit the chart's backup, test and commands, but no client without a certificate", async () => {
-    await namespace.run(`helm template ca deploy/helm/grove --set tls.mode=cert-manager --show-only templates/certificates.yaml | kubectl apply -f -
-      helm install grove deploy/helm/grove --wait --set backup.enabled=true,tls.mode=cert-manager,tls.issuerRef.name=ca-grove-clients`);
+    await namespace.run(`helm template ca deploy/helm/grove --set tls.mode=cert-manager,networkPolicy.enabled=false \\
+        --show-only templates/certificates.yaml | kubectl apply -f -
+      helm install grove deploy/helm/grove --wait --set networkPolicy.enabled=false \\
+        --set backup.enabled=true,tls.mode=cert-manager,tls.issuerRef.name=ca-grove-clients`);
     await namespace.grove('create /hello world');
     const withoutCertificate = 'kubectl exec grove-0 -- env -u GROVE_TLS_CERT -u GROVE_TLS_KEY grove --timeout 3 get /hello';
     expect(await namespace.run(withoutCertificate)).toBe('world');

@@ -14,8 +14,8 @@ const components = {
   'backup-alert': { setting: 'settings.scheduled-backup-max-age-hours=26', baseline: [] },
   'service-account-tokens': { setting: 'serviceAccountTokens.enabled=true' },
   insecure: { setting: 'tls.mode=disabled' },
-  tls: { setting: 'tls.mode=secrets' },
-  'cert-manager': { setting: 'tls.mode=cert-manager' },
+  tls: { setting: 'tls.mode=secrets,networkPolicy.enabled=false' },
+  'cert-manager': { setting: 'tls.mode=cert-manager,networkPolicy.enabled=false' },
   monitoring: { setting: 'monitoring.enabled=true' },
   'network-policy': { setting: 'networkPolicy.enabled=true' },
 };

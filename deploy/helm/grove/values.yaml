@@ -179,7 +179,7 @@ monitoring:
 
 networkPolicy:
   # Allow ingress only from clients, other replicas and Prometheus. Requires a network plugin that enforces policies.
-  # Default: true with tls.mode=auto.
+  # Default: true with tls.mode=auto, and false with disabled. The other modes require a value.
   enabled: null
   # NetworkPolicy peers that may connect to the client ports. Default: all pods in the namespace.
   clients:

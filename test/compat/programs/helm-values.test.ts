@@ -78,9 +78,9 @@ function render(chart: string, valuesFile: string): object {
         writeFileSync(file, values);
         const released = render(releasedProgram(ReleasedFile.chart), file);
         expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
-        // The upgrade step for an installation without TLS. A mode in the values overrides it.
+        // The upgrade steps, which keep the released defaults. The values override them.
         const upgradeStep = join(directory, 'upgrade-step.yaml');
-        writeFileSync(upgradeStep, 'tls: { mode: disabled }');
+        writeFileSync(upgradeStep, '{ tls: { mode: disabled }, networkPolicy: { enabled: false } }');
         expect(render(chartDirectory, `${upgradeStep},${file}`)).toMatchObject(released);
       } finally {
         rmSync(directory, { recursive: true });

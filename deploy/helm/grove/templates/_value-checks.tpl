@@ -43,4 +43,7 @@
 {{- fail "A migration reads ZooKeeper's volumes. Set migration.statefulSet to the name of ZooKeeper's StatefulSet." -}}
 {{- end -}}
 {{- end -}}
+{{- if and (has $tls.mode (list "cert-manager" "secrets")) (kindIs "invalid" .Values.networkPolicy.enabled) -}}
+{{- fail (printf "With tls.mode=%s, the NetworkPolicy has no default, because it locks out clients that networkPolicy.clients does not list. Set networkPolicy.enabled to true (recommended) or false." $tls.mode) -}}
+{{- end -}}
 {{- end -}}
