@@ -50,5 +50,7 @@ test('a credential that was not verified in time is not reported as wrong', () =
   const probed: ProbedReplica[] = [
     { endpoint: '127.0.0.1:7411', replica: 1, status: null, examination: null, clockAheadMs: null, silence },
   ];
-  expect(() => requireSuperuser({ auth: [{ scheme: 'password', credential: 'ann:right' }], connection: {} }, probed)).toThrow('are queued; retry later');
+  expect(() => requireSuperuser({ auth: [{ scheme: 'password', credential: 'ann:right' }], connection: {} }, probed)).toThrow(
+    'are queued; retry later',
+  );
 });

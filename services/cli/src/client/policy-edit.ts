@@ -9,10 +9,7 @@ const READS_AT_A_TIME = 128;
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
-  [
-    ErrorCode.NOAUTH,
-    `only administrators can view or change the access policy; ${LOGIN_HINT}`,
-  ],
+  [ErrorCode.NOAUTH, `only administrators can view or change the access policy; ${LOGIN_HINT}`],
   [ErrorCode.DATATOOLARGE, 'the policy would exceed the znode size limit (1 MiB by default); use roles and groups to shorten it'],
 ]);
 

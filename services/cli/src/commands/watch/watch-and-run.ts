@@ -82,7 +82,7 @@ async function runAfterChanges(watching: Watching): Promise<number> {
   cache.onChange(() => changed.set());
   let retryMs = RETRY_MS_MIN;
   let existed = true;
-  for (let runs = 0; ; ) {
+  for (let runs = 0; ;) {
     const { input, exists } = await afterPendingEvents(grove, stopping, () => {
       changed.clear();
       return { input: inputOf(watching), exists: cache.get() !== undefined };
