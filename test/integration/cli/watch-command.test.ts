@@ -40,13 +40,6 @@ test('the command runs for a created and changed znode, but not for a missing on
   expect(readdirSync(watching.directory)).toEqual([]);
 });
 
-test('--count waits for a missing znode', async () => {
-  const watching = watch('/late -n 1', PRINT);
-  await watching.shows('err', '/late does not exist');
-  await client.create('/late', 'x');
-  expect(await watching.ended).toMatchObject({ code: 0, out: 'true:x\n' });
-});
-
 test('binary data of the maximum size arrives unchanged through /dev/stdin, need not be read, and leaves no file', async () => {
   const data = randomBytes(2 ** 20 - 1);
   const path = '/binary;$(id)';
@@ -148,6 +141,7 @@ test('an unusable temporary directory ends the watch', async () => {
 test.each([
   ['/ -- no-such-command', 127, 'command not found'],
   ['/ -- /dev/null', 126, 'EACCES'],
+  ['/missing -n 1 -- echo ran', 1, '/missing does not exist'],
   ['/ true', 2, 'put -- before the command'],
   ['-- / true', 2, 'wrong number of arguments before --'],
   ['/ /b -- true', 2, 'wrong number of arguments before --'],

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Cache, Recipes } from '@grove/recipes';
 import { Interrupted, checkPath, firstConnectionMs } from '../../client/context';
 import type { Context } from '../../client/context';
-import { formatError, usageError } from '../../errors/cli-error';
+import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { ChangeFlag } from '../../locks/change-flag';
 import { openInputFile } from '../../locks/input-file';
 import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
@@ -88,6 +88,9 @@ async function runAfterChanges(watching: Watching): Promise<number> {
       return { input: inputOf(watching), exists: cache.get() !== undefined };
     });
     stopping.throwIfAborted();
+    // A script waits for the runs, and would hang on a mistyped path.
+    if (input === undefined && runs === 0 && options.count !== undefined)
+      throw new CliError(`NONODE: ${cache.path} does not exist; create it, or pass --json to run the command anyway`);
     const action = input === undefined ? 'waiting until it is created' : 'running the command with GROVE_WATCH_EXISTS=false';
     if (existed && !exists) terminal.note(`grove: ${cache.path} does not exist; ${action}`);
     existed = exists;

@@ -33,7 +33,8 @@ Failures and signals:
 
 Exit codes with COMMAND: 0 after a signal; 126 or 127 if the first run exits with that code, which means that
 COMMAND is not executable or not found; 1 if PATH cannot be read at the start; 141 if a run fails after the reader
-of the output has exited. With --count, the code is that of the last run, or 130 after a signal.
+of the output has exited. With --count, the code is that of the last run, 130 after a signal, or 1 if
+COMMAND cannot run because PATH is missing at the start.
 
 Examples:
   grove watch -r /app                                    print every change under /app
