@@ -47,5 +47,5 @@ test.each(['1.5', '1e3', '0x10', 'ten'])('a znode that contains %j is not a coun
 });
 
 test('a fraction is not added', async () => {
-  await expect(new Counter({} as Sessions, '/count').add(0.5)).rejects.toThrow('difference must be a safe integer');
+  await expect(new Counter({} as unknown as Sessions, '/count').add(0.5)).rejects.toThrow('difference must be a safe integer');
 });
