@@ -47,7 +47,7 @@ export function parseCommandLine(args: readonly string[], environment: Environme
   try {
     command.parse([...args], { from: 'user' });
     addEnvironment(command, environment);
-    rejectMisspellings(command, environment);
+    rejectMisspellings(environment);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { type: 'text', text: printed };
@@ -121,11 +121,10 @@ function addEnvironment(command: Command, environment: Environment): void {
   }
 }
 
-/** If the setting is specified too, a similar variable belongs to something else, such as GROVE_REPLICAS in a script. */
-function rejectMisspellings(command: Command, environment: Environment): void {
+function rejectMisspellings(environment: Environment): void {
   for (const [name, flag] of misspelledVariables(Object.keys(environment))) {
     const value = cleanSetting(environment[name] ?? '');
-    if (value === '' || SERVICE_LINK.test(value) || (command.getOptionValueSource(flag) ?? 'default') !== 'default') continue;
+    if (value === '' || SERVICE_LINK.test(value)) continue;
     throw new CommanderError(2, 'grove.environment', `${name} is not a setting; use ${environmentName(flag)}, or unset it.`);
   }
 }

@@ -44,10 +44,16 @@ test.each([
   expect(readConfiguration(required, { [name]: 'secret' }, 'host', '0')).toEqual({ type: 'mistake', message });
 });
 
+test('a misspelled override of a specified setting is rejected', () => {
+  const environment = { GROVE_LOG_LEVEL: 'info', GROVE_LOG_LEVLE: 'debug' };
+  const message = 'GROVE_LOG_LEVLE is not a setting; use GROVE_LOG_LEVEL, or unset it.';
+  expect(readConfiguration(required, environment, 'host', '0')).toEqual({ type: 'mistake', message });
+});
+
 test.each([
   ['clients', 'ENDPOINTS AUTH AUTH_FILE TOKEN_FILE CHROOT CLIENT_NAME CLUSTER_ID TLS_CA TLS_CERT TLS_KEY TLS_SERVER_NAME', 'x'],
   ['the CLI', 'FROM_AUTH FROM_TLS_CA TO_TLS_KEY LOCK_PATH LOCK_TOKEN WATCH_PATH', 'x'],
-  ['scripts', 'HOME VERSION REPLICAS HTTP_HOST', 'x'],
+  ['scripts', 'HOME VERSION HTTP_HOST', 'x'],
   ['Services', 'PORT PEERS_PORT PORT_7410_TCP PEER_SERVICE_PORT', 'tcp://10.0.0.1:80'],
   ['an empty value', 'BACKUP_URI', ''],
 ])('variables are not taken for misspellings: %s', (_, names, value) => {
