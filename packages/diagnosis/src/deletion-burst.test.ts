@@ -45,6 +45,7 @@ test.each<[string, string, string | null, number, string]>([
   ['a burst with znodes that cannot come back', '-/a/1 +/a/2@2 -/a/2 -/a/e | -/a', '/a', 100, '/a/1'],
   ['deletions by several sessions', '-/a/1@2 -/a/2@3 -/a/3@4 -/a/4@5 | -/a', null, 100, '/a/1 /a/2 /a/3 /a/4'],
   ['deletions whose parent remains', '-/a/1 -/a/2 | -/a/3', null, 100, '/a/1 /a/2'],
+  ['deletions that were partly undone', '-/a/1@2 -/a/2@3 +/a/1@4 |', null, 101, '/a/2'],
   ['a queue', '+/a/1@2 -/a/1 +/a/2@2 -/a/2 | +/a/3@2 -/a/3', null, 103, '/a/2'],
 ])('finds %s', async (_name, script, burstRoot, zxid, paths) => {
   const { read, moment } = historyOf(script);
@@ -55,6 +56,7 @@ test.each([
   ['before a burst', '=/a | -/a/1 -/a'],
   ['long after a deletion', '-/a/1 pause =/x | -/a'],
   ['after deletions in another subtree', '-/ab/1 | -/ab -/a'],
+  ['after a restore', '-/a/1 -/a +/a@2 +/a/1@2 | -/a/1 -/a'],
   ['after the release of a lock', '-/a/e | -/a'],
 ])('finds nothing for a moment %s', async (_name, script) => {
   const { read, moment } = historyOf(script);

@@ -122,11 +122,13 @@ async function burstBefore(read: ChangeReader, root: string, zxid: number): Prom
 async function deletionsBefore(read: ChangeReader, path: string, moment: HistoryPoint): Promise<BurstChange[]> {
   const deletions: BurstChange[] = [];
   const oldestMs = (): number => (deletions.at(-1) ?? moment).timeMs;
+  const recreated = new Set<string>();
   let createdZxid = 0;
   let searched = 0;
   await readBackwards(read, path, moment.zxid, oldestMs, (change) => {
     if (change.zxid <= createdZxid) return false;
-    if (isDeletion(change) && isRestorable(change)) {
+    if (change.type === 'created') recreated.add(change.path);
+    if (isDeletion(change) && isRestorable(change) && !recreated.has(change.path)) {
       deletions.push(change);
       createdZxid = Math.max(createdZxid, change.before?.stat?.czxid ?? 0);
     }
