@@ -417,7 +417,7 @@ export interface EngineApi extends PeerEvents {
   ): void;
   /**
    * Like `authenticate`, but adds the password login with which the session was opened, and ignores that user's password. Does not refuse
-   * an anonymous caller, and does not renew the session. Fails with SESSIONEXPIRED if the session cannot be renewed.
+   * an anonymous caller, and does not renew the session. Fails with SESSIONEXPIRED only if the session can never be renewed again.
    */
   authenticateInSession(
     session: SessionCredentials,

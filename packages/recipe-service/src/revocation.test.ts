@@ -235,6 +235,26 @@ describe("in the caller's own session", () => {
     expect(world.call(1, 'TakeItem', worker, ANN).state).toBe('queued');
   });
 
+  test('a worker whose session has an expired token must retry, and can release after the session has resumed with a new one', () => {
+    const { world } = restrictedCluster();
+    const { clock } = world.cluster;
+    const tokenFor = (ms: number): CallerAuth => withHeader('bearer', `${Math.ceil(clock.nowMs) + ms}`);
+    const ann = new TestClient(world.cluster, tokenFor(1_000).caller).open(1);
+    clock.run(100);
+    const worker = workerIn({ sessionId: ann.sessionId, sessionSecret: ann.secret });
+    expect(world.call(1, 'TakeItem', worker, tokenFor(1_000)).state).toBe('queued');
+    ann.disconnect();
+    clock.run(1_500);
+    const renewed = tokenFor(10_000);
+    expect(() => world.call(2, 'ReleaseItem', worker, renewed)).toThrow(expect.objectContaining({ code: ErrorCode.CONNECTIONLOSS }));
+    ann.caller = { identities: [], ...renewed.caller };
+    ann.attach(2);
+    clock.run(100);
+    expect(ann.ended).toBeNull();
+    world.call(2, 'ReleaseItem', worker, renewed);
+    expect(world.cluster.replica(2).engine?.ephemeralsOf(ann.sessionId, worker.path)).toEqual([]);
+  });
+
   test('a worker that has lost its role can release its item', () => {
     const { world, change, session } = withSession();
     const worker = workerIn(session);

@@ -51,8 +51,13 @@ export class UnarySessions {
     const { authenticator, unary } = this.context;
     const fail: Fail = (code, message) => done({ ok: false, code, message });
     const onVerified = (isKnown: boolean): void => {
-      const refusal = isKnown ? authenticator.renewalRefusalOf(session.sessionId) : SESSION_NOT_FOUND;
-      if (refusal !== null) return fail(ErrorCode.SESSIONEXPIRED, refusal);
+      if (!isKnown) return fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
+      const refusal = authenticator.renewalRefusalOf(session.sessionId);
+      if (refusal !== null) {
+        // A stream can resume the session with a new token. After SESSIONEXPIRED, the caller would leave its znodes in that session.
+        const { revoked } = this.context.tree.callers.principalOf({ sessionId: session.sessionId, identities: [] });
+        return fail(revoked === null ? ErrorCode.CONNECTIONLOSS : ErrorCode.SESSIONEXPIRED, refusal);
+      }
       if (isClosing(this.context.tree, session.sessionId)) return fail(ErrorCode.SESSIONEXPIRED, SESSION_CLOSING);
       const stored = this.context.tree.session(session.sessionId)?.identities ?? [];
       // A session on a stream stores its logins instead of markers.
