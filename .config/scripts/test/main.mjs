@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { projectOf, testFiles } from '../../jest/projects.cjs';
 import { tiers } from '../../jest/tiers.cjs';
-import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
+import { ensureAll, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
 import { reportDurations } from './durations.mjs';
 import { runFiles } from './jest-run.mjs';
 import { withKubernetes } from './kubernetes-cluster.mjs';
@@ -123,8 +123,7 @@ async function runProjects(options) {
 /** @param {ReturnType<typeof readOptions>} options */
 async function main(options) {
   ensureNodeVersion();
-  // The tests on a kept cluster run Grove from its images, which are not rebuilt either.
-  await (tier === tiers.kubernetes && options.keep ? ensureInstalled() : ensureAll());
+  await ensureAll();
   const results = await runProjects(options);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
