@@ -164,10 +164,16 @@ describe('certificate renewal', () => {
   afterEach(() => directories.remove());
 
   test('no request fails while all certificates and then the CAs are rotated under load', async () => {
-    const [old, next] = [new TestAuthority('CN=old'), new TestAuthority('CN=next')];
-    const renew = async (name: string, issuer: Authority, authorities: readonly Authority[], days: number): Promise<void> => {
-      const write = (id: number, side: Side) =>
-        directories.write(id, side, issuer.issue(`CN=${name}`, undefined, { until: inDays(days) }), authorities);
+    const newAuthorities = (name: string): Record<Side, Authority> => ({
+      client: new TestAuthority(`CN=${name} clients`),
+      peer: new TestAuthority(`CN=${name} peers`),
+    });
+    const [old, next] = [newAuthorities('old'), newAuthorities('next')];
+    const renew = async (name: string, issuer: typeof old, trusted: readonly (typeof old)[], days: number): Promise<void> => {
+      const write = (id: number, side: Side) => {
+        const authorities = trusted.map((each) => each[side]);
+        return directories.write(id, side, issuer[side].issue(`CN=${name}`, undefined, { until: inDays(days) }), authorities);
+      };
       await Promise.all(ids.flatMap((id) => sides.map((side) => write(id, side))));
     };
     await renew('first', old, [old], 30);
@@ -182,8 +188,8 @@ describe('certificate renewal', () => {
       },
       async (cluster) => {
         const startMs = performance.now();
-        const ca = Buffer.concat([old.cert, next.cert]);
-        let own = old.issue('CN=user');
+        const ca = Buffer.concat([old.client.cert, next.client.cert]);
+        let own = old.client.issue('CN=user');
         const options = (id: number) => ({
           endpoints: [cluster.endpoint(id)],
           tls: { ca, cert: own.cert, key: own.key },
@@ -217,7 +223,7 @@ describe('certificate renewal', () => {
         await isShown('second');
         await untilReported(60);
 
-        const young = next.issue('CN=user');
+        const young = next.client.issue('CN=user');
         await expect(connect({ ...options(1), tls: { ca, ...young }, connectTimeoutMs: 2_000 })).rejects.toThrow();
         await renew('third', old, [old, next], 70);
         await isShown('third');
