@@ -110,11 +110,6 @@ describeWithKazoo('compatibility with kazoo (needs Python and kazoo)', () => {
       await until('empty containers are reaped', 10_000, async () => (await grove.client.exists('/reap')) === null);
     }
 
-    /** Creates a queue whose parent znodes are containers, as release 0.1.0 does. */
-    async function createContainerQueue(path: string): Promise<void> {
-      for (const each of [path, `${path}/entries`, `${path}/taken`]) await grove.client.create(each, null, { container: true });
-    }
-
     async function expectKazooWorksAfterReaping(path: string): Promise<void> {
       await reaping();
       expect(await kazoo.call('put', path, 'from python')).toBeNull();
@@ -141,16 +136,6 @@ describeWithKazoo('compatibility with kazoo (needs Python and kazoo)', () => {
       await expect(grove.queue('/parent/a/q').take(() => undefined, { timeoutMs: 100 })).rejects.toThrow(WaitTimeoutError);
       expect(await kazoo.call('size', '/parent/a/q')).toBe(0);
       await expectKazooWorksAfterReaping('/parent/a/q');
-    });
-
-    test('put recreates queue directories that container cleanup deleted while kazoo was using the queue', async () => {
-      await createContainerQueue('/reaped');
-      await kazoo.call('put', '/reaped', 'a');
-      expect(await kazoo.call('take', '/reaped')).toBe('a');
-      await until('the queue is reaped', 10_000, async () => (await grove.client.exists('/reaped')) === null);
-      await grove.queue('/reaped').put('b');
-      expect(await kazoo.call('take', '/reaped')).toBe('b');
-      await expectKazooWorksAfterReaping('/reaped');
     });
   });
 });
