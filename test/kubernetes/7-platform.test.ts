@@ -19,7 +19,8 @@ async function expectOperable(namespace: Namespace): Promise<void> {
 
 async function isSuperuser(namespace: Namespace, auth: string): Promise<boolean> {
   const { code, stderr } = await namespace.attempt(`kubectl exec grove-0 -- env GROVE_AUTH=${auth} grove backup save - > /dev/null`);
-  if (code !== 0) expect(stderr).toContain('superuser');
+  // A closed cluster refuses the login, and an open one refuses the command.
+  if (code !== 0) expect(stderr).toMatch(/AUTHFAILED|superuser/);
   return code === 0;
 }
 
