@@ -12,7 +12,7 @@ export function testPythonFrameworks(name: string, requirements: string, files: 
   const found = pythonWith(join(TESTS, requirements));
   if ('missing' in found) {
     process.stderr.write(`left out: ${name}; ${found.missing}\n`);
-    test.skip(`${name} (needs Python 3.10 or later)`, () => undefined);
+    test.skip(`${name} (needs Python 3.15 or later)`, () => undefined);
     return;
   }
   test(

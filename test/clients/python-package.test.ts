@@ -15,7 +15,7 @@ const found = pythonWith(join(PACKAGE, 'requirements-dev.txt'));
 const python = 'python' in found ? found.python : '';
 if ('missing' in found) process.stderr.write(`left out: the Python package; ${found.missing}\n`);
 
-('missing' in found ? describe.skip : describe)('the Python package (needs Python 3.10 or later)', () => {
+('missing' in found ? describe.skip : describe)('the Python package (needs Python 3.15 or later)', () => {
   let directory = '';
 
   /** Runs a command in the temporary directory, and returns its output. Throws if the command fails. */

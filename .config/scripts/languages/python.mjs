@@ -14,8 +14,8 @@ const others = ['--isolated', '--select', 'E4,E7,E9,F', '--exclude', 'test/clien
 
 /** @returns {string | null} */
 export function missingTool() {
-  const probe = 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 10))';
-  return spawnSync('python3', ['-c', probe]).status === 0 ? null : 'Python 3.10 or newer, with the venv module';
+  const probe = 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 15))';
+  return spawnSync('python3', ['-c', probe]).status === 0 ? null : 'Python 3.15 or newer, with the venv module';
 }
 
 /** @returns {import('./main.mjs').Step[]} */

@@ -8,7 +8,7 @@ import { LATEST_COMMIT, recordedFile, ReleasedFile, releasedProgram } from '../r
 
 const CASES = 8;
 
-// An application may have pinned the oldest versions that the release accepted.
+// An application may have pinned the oldest versions that the client accepts.
 const found = pythonWith(join(repositoryRoot, 'packages', 'python', 'requirements-minimum.txt'));
 const python = 'python' in found ? found.python : '';
 if ('missing' in found) process.stderr.write(`left out: the behaviour of the Python client; ${found.missing}\n`);
@@ -16,7 +16,7 @@ if ('missing' in found) process.stderr.write(`left out: the behaviour of the Pyt
 ('missing' in found ? describe.skip : describe).each([
   ['newest', (): string => repositoryRoot],
   ['released', (): string => releasedProgram(ReleasedFile.root)],
-])('on the %s Python client (needs Python 3.10 or later)', (_, root: () => string) => {
+])('on the %s Python client (needs Python 3.15 or later)', (_, root: () => string) => {
   const withReplica = shareCluster({ name: 'behaviour-python', replicas: 1 });
 
   test(
