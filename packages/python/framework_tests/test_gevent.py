@@ -1,7 +1,5 @@
 """Each test runs in its own process, because monkey patching cannot be undone."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Runs applications under Gunicorn, Celery and Uvicorn. Each request increments a counter while it holds a lock."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import os

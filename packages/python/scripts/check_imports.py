@@ -1,7 +1,5 @@
 """Fails if modules of the package import each other, even if only for type checking or within a function."""
 
-from __future__ import annotations
-
 import ast
 import graphlib
 import sys

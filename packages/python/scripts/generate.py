@@ -1,7 +1,5 @@
 """Generates the protobuf modules and the blocking API. With --check, only reports files that are out of date."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import subprocess

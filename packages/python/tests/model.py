@@ -1,7 +1,5 @@
 """A model of the cluster, with one znode whose value is the number of the request that wrote it last."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 

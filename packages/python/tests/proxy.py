@@ -1,7 +1,5 @@
 """A TCP proxy on loopback that imitates a load balancer with faulty backends."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import socket

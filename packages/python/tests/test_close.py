@@ -1,7 +1,5 @@
 """What happens to pipelined requests at a close and at a failover."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import time

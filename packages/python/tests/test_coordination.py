@@ -1,7 +1,5 @@
 """States, elections, queues and barriers. The shared conformance suite tests them together with the other clients."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Mutual TLS and bearer tokens, against a replica of their own."""
 
-from __future__ import annotations
-
 import base64
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Runs the examples of the guide. An example's `# prints:` comments are its expected output."""
 
-from __future__ import annotations
-
 import importlib.util
 import re
 import subprocess

@@ -1,8 +1,6 @@
-from __future__ import annotations
-
 import time
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from unittest import mock
 
 import pytest
@@ -34,7 +32,7 @@ def test_changes_are_listed_in_pages_and_past_states_can_be_read(client: Client)
     with pytest.raises(grovekeeper.NoNodeError):
         client.history.get("/past/a", first.zxid - 1)
     with pytest.raises(grovekeeper.CompactedError, match="every reachable replica was asked"):
-        client.history.get("/past", datetime.now(timezone.utc) - timedelta(days=30))
+        client.history.get("/past", datetime.now(UTC) - timedelta(days=30))
     with pytest.raises(TypeError, match="datetime"):
         client.history.get("/past", 1.5e9)  # type: ignore[arg-type]
     with pytest.raises(TypeError, match="before must"):

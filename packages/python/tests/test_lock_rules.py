@@ -1,7 +1,5 @@
 """Checks the rules against the table of cases that all of Grove's clients share."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

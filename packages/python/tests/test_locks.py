@@ -1,7 +1,5 @@
 """Locks on the client's session. The shared conformance suite has the scenarios that apply to every language."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import threading

@@ -1,7 +1,5 @@
 """A cluster at its memory limit refuses the znodes of the recipes, and its message reaches the application."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 from collections.abc import Callable, Iterator

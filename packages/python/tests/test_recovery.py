@@ -1,7 +1,5 @@
 """Recovery from rejected logins and refusals. The conformance suite has the table of all objects and disruptions."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """When a session calls KeepAlive at every endpoint."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

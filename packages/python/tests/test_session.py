@@ -1,7 +1,5 @@
 """The session logic against a model of the cluster, with seeded faults."""
 
-from __future__ import annotations
-
 import math
 import random
 

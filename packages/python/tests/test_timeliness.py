@@ -1,7 +1,5 @@
 """Suspension, name lookups and slow replicas. The shared conformance suite tests slow links."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Validation of arguments, so that a wrong type fails before anything is sent."""
 
-from __future__ import annotations
-
 import math
 
 from ._errors import BadArgumentsError

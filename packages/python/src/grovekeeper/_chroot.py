@@ -1,15 +1,11 @@
 """Translates the paths in messages between the application's view and the cluster's tree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
 from ._proto import coordination_pb2 as pb
-
-M = TypeVar("M", bound=Message)
 
 
 def _with_paths(message: Any) -> Iterator[Any]:
@@ -33,7 +29,7 @@ class Chroot:
         """A path outside the chroot, such as the ancestor that has denied a request, appears as the root."""
         return path[len(self.root) :] if path.startswith(self._prefix) else path and "/"
 
-    def request(self, original: M) -> M:
+    def request[M: Message](self, original: M) -> M:
         """Returns a translated copy."""
         translated = type(original)()
         translated.CopyFrom(original)

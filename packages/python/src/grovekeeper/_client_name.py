@@ -1,7 +1,5 @@
 """The name that a client sends for display in `grove sessions` and the console."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Conversion between protobuf messages and the public value types."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict, fields
 

@@ -1,7 +1,5 @@
 """The exceptions of the client. A wrong type or value of an argument raises TypeError or ValueError instead."""
 
-from __future__ import annotations
-
 from ._proto import coordination_pb2 as pb
 
 

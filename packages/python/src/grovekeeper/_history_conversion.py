@@ -1,8 +1,6 @@
 """Conversion between the messages of HistoryService and the public value types."""
 
-from __future__ import annotations
-
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from ._conversion import acl_of, stat_of
 from ._history_types import (
@@ -20,7 +18,7 @@ from ._history_types import (
 from ._proto import history_pb2 as pb
 from ._types import Identity
 
-_EPOCH = datetime.fromtimestamp(0, timezone.utc)
+_EPOCH = datetime.fromtimestamp(0, UTC)
 _MILLISECOND = timedelta(milliseconds=1)
 _TYPES: dict[int, ChangeType] = {
     pb.CHANGE_TYPE_CREATED: "created",
@@ -48,7 +46,7 @@ _ACTIONS: dict[int, RestoreAction] = {
 
 def encode_moment(moment: Moment) -> pb.Moment:
     if isinstance(moment, datetime):
-        return pb.Moment(time_ms=(moment.astimezone(timezone.utc) - _EPOCH) // _MILLISECOND)
+        return pb.Moment(time_ms=(moment.astimezone(UTC) - _EPOCH) // _MILLISECOND)
     if isinstance(moment, bool) or not isinstance(moment, int):
         raise TypeError(f"a moment must be a zxid (int) or a datetime, not {type(moment).__name__}")
     return pb.Moment(zxid=moment)

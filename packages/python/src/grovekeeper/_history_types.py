@@ -1,7 +1,5 @@
 """Immutable values that `Client.history` accepts and returns."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal

@@ -1,7 +1,5 @@
 """The arguments of `connect`, and the environment variables that supply their defaults."""
 
-from __future__ import annotations
-
 import codecs
 import logging
 import os

@@ -1,7 +1,5 @@
 """Encoding of `multi` and `multi_read`, and decoding of their results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ._conversion import stat_of

@@ -1,7 +1,5 @@
 """Immutable values that the client accepts and returns."""
 
-from __future__ import annotations
-
 import enum
 import json
 from dataclasses import dataclass

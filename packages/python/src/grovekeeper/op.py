@@ -3,8 +3,6 @@
 client.multi([op.check("/stock", version=3), op.set("/stock", "0"), op.create("/order-", sequential=True)])
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Starts a real replica for tests. The pytest fixtures `grove_replica` and `grove_client` are built on this module."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import hashlib

@@ -1,7 +1,5 @@
 """The conformance driver of the Python client. See ../README.md for its arguments and messages."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib

@@ -1,7 +1,5 @@
 """Conversion between the JSON messages of ../README.md and the values of the client."""
 
-from __future__ import annotations
-
 import base64
 import json
 import sys

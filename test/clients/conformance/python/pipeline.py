@@ -1,7 +1,5 @@
 """The `pipeline` operation: many requests from one thread or task, with the watch and the cache at each result."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

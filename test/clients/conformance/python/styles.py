@@ -1,7 +1,5 @@
 """The two APIs behind one interface. The blocking API is called from threads, and the asyncio API from tasks."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib

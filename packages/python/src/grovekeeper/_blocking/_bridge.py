@@ -1,7 +1,5 @@
 """How the blocking API waits for the background loop. `aio/_bridge.py` is its counterpart."""
 
-from __future__ import annotations
-
 import concurrent.futures
 import contextlib
 import inspect
@@ -10,7 +8,6 @@ import queue
 import threading
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
@@ -18,9 +15,6 @@ from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is
 from .._core.watch import EventBuffer
 from .._recipes.recipe import HoldKeeper
 from .._types import Data, State
-
-A = TypeVar("A")
-T = TypeVar("T")
 
 UpdatedData = Data
 
@@ -39,7 +33,7 @@ def _check_interval() -> float:
     return _SIGNAL_CHECK_INTERVAL if threading.get_ident() == threading.main_thread().ident else CLEANUP_LIMIT
 
 
-def _await_done(
+def _await_done[T](
     future: concurrent.futures.Future[T], gives_up: Callable[[], bool] = lambda: False, limit: float = math.inf
 ) -> bool:
     """Waits outside the future's own code, so that a signal handler can wait for a cleanup (see `may_wait`)."""
@@ -58,7 +52,7 @@ def _acquire(done: threading.Lock, gives_up: Callable[[], bool] = lambda: False,
     return True
 
 
-def wait(future: concurrent.futures.Future[T]) -> T:
+def wait[T](future: concurrent.futures.Future[T]) -> T:
     try:
         _await_done(future)
         return future.result()
@@ -125,7 +119,7 @@ def resolve(value: UpdatedData) -> Data:
     return value
 
 
-def checked_work(function: Callable[[A], T]) -> Callable[[A], T]:
+def checked_work[A, T](function: Callable[[A], T]) -> Callable[[A], T]:
     """Rejects a callback whose body would never run, because nothing awaits it."""
     refusal = "the blocking client cannot run an async function; pass a plain function, or use grovekeeper.aio"
     if inspect.iscoroutinefunction(function):
@@ -140,7 +134,7 @@ def checked_work(function: Callable[[A], T]) -> Callable[[A], T]:
     return work
 
 
-def opener(function: T) -> T:
+def opener[T](function: T) -> T:
     return function
 
 

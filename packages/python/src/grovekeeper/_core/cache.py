@@ -1,7 +1,5 @@
 """A local copy of a subtree, which the client's session keeps up to date."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import math

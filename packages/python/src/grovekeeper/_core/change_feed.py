@@ -1,7 +1,5 @@
 """The changes of a cache that one consumer has not read yet."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 

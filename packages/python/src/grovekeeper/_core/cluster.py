@@ -1,14 +1,12 @@
 """What all calls of a client share: the routes, the credentials, the cluster ID and the request queue."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math
 import threading
 from collections import deque
 from collections.abc import Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
@@ -25,8 +23,6 @@ from .renewal_links import RenewalLinks
 from .retries import Retries
 from .route import Route
 from .runtime import Scope, now
-
-R = TypeVar("R", bound=Message)
 
 SILENCE = 1.5
 """Seconds without a response or an answer to a ping after which a call moves to the next replica."""
@@ -124,7 +120,7 @@ class Cluster:
             )
         return encoded
 
-    def decode(self, response_type: type[R], received: bytes) -> R:
+    def decode[R: Message](self, response_type: type[R], received: bytes) -> R:
         response = response_type.FromString(received)
         if self.chroot is not None:
             self.chroot.response(response)
@@ -143,7 +139,7 @@ class Cluster:
             error.path = error.path or path
             raise
 
-    async def call(
+    async def call[R: Message](
         self,
         method: str,
         request: Message,

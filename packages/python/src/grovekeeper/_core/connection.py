@@ -1,7 +1,5 @@
 """A client's connection to a cluster: opening and closing it, its two sessions, and their requests."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections import deque

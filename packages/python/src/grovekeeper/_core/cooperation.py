@@ -1,7 +1,5 @@
 """Adapts the background threads to libraries that replace threads with greenlets."""
 
-from __future__ import annotations
-
 import asyncio
 import importlib
 import os

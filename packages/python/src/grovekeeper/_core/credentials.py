@@ -1,19 +1,14 @@
 """The credentials of a client, including those that a file or a callback renews."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable
 from functools import partial
-from typing import Generic, TypeVar
 
 from .._errors import AuthFailedError
 from .._proto import coordination_pb2 as pb
 from .._settings import Credential, Settings
 from .runtime import done_within, in_thread, log, now
-
-T = TypeVar("T")
 
 RENEWAL_TIMEOUT = 10.0
 """Seconds that a rejected login waits for a file or a callback."""
@@ -21,7 +16,7 @@ _REUSE = 5.0
 """Seconds after which a value that is in use is fetched again."""
 
 
-class _Renewable(Generic[T]):
+class _Renewable[T]:
     """The last good result of a function that may block or fail. Without a function, the value is fixed."""
 
     def __init__(self, name: str, value: T, source: Callable[[], T] | None) -> None:

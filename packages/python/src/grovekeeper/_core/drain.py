@@ -1,7 +1,5 @@
 """Lets the writes that the application has not waited for finish before their session closes."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Counts the writes that have ended without an answer, and whose errors the application has not received."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter, deque
 

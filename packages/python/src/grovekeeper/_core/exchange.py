@@ -1,7 +1,5 @@
 """One request on a session, from its submission to its answer or exception."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import math

@@ -1,7 +1,5 @@
 """The locks on which the application's writes depend."""
 
-from __future__ import annotations
-
 from .._errors import LockExpiredError
 from .._session.queue import Request
 

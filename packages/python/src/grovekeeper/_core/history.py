@@ -1,11 +1,9 @@
 """Calls to HistoryService. Each replica has its own history, so a call tries every endpoint."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
@@ -17,8 +15,6 @@ from .connection import Connection
 from .link import Link, StreamEndedError
 from .retries import TRANSIENT, UNAVAILABLE
 from .runtime import now
-
-R = TypeVar("R", bound=Message)
 
 _REFUSALS = (errors.CompactedError, errors.UnimplementedError, errors.WrongClusterError, errors.TlsError)
 _PRECEDENCE = (errors.ThrottledError, *_REFUSALS[:2], *TRANSIENT, *_REFUSALS[2:])
@@ -35,7 +31,7 @@ class _Delivery:
     """The number of attempts that were sent, and that the replica did not refuse before its first response."""
 
 
-async def collect(
+async def collect[R: Message](
     connection: Connection,
     method: str,
     request: Any,
@@ -82,7 +78,7 @@ def _endpoints(connection: Connection) -> list[str]:
     return sorted(endpoints, key=lambda endpoint: connection.history_failures.get(endpoint, 0))
 
 
-async def _attempt(
+async def _attempt[R: Message](
     connection: Connection,
     link: Link,
     method: str,
@@ -157,7 +153,7 @@ async def restore(
     return list({step.path: step for response in seen for step in response.steps}.values()), seen[0].range
 
 
-async def write(
+async def write[R: Message](
     connection: Connection,
     method: str,
     request: Any,

@@ -1,7 +1,5 @@
 """Renews a session with KeepAlive calls while its own stream cannot get it confirmed."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

@@ -4,8 +4,6 @@ The link uses gRPC's thread-based API, because `grpc.aio` does not work reliably
 loops, and the application may use it on its own loop.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

@@ -1,7 +1,5 @@
 """Finds out when the cluster accepts a client's credentials again."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Local copies of cluster state that follow its changes."""
 
-from __future__ import annotations
-
 from .._errors import GroveError
 from .connection import Connection
 from .resource import Resource

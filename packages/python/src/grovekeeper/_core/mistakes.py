@@ -3,8 +3,6 @@
 test/clients/conformance/failover-rules.md has the rules of all clients.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import socket
@@ -73,7 +71,7 @@ async def _port_notice(endpoint: str) -> str:
                 connection.sendall(f"GET / HTTP/1.1\r\nhost: {endpoint}\r\nconnection: close\r\n\r\n".encode())
                 while b"\r\n\r\n" not in head and len(head) < 4096 and (piece := connection.recv(4096)):
                     head.extend(piece)
-        except (OSError, UnicodeError):
+        except OSError, UnicodeError:
             pass
 
     await done_within(in_thread(read), _NOTICE_TIMEOUT)

@@ -1,7 +1,5 @@
 """An ephemeral znode of a recipe, from its creation to its certain deletion."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import math

@@ -1,7 +1,5 @@
 """Tells a message that is slow to arrive from a silent replica. gRPC shows only complete messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from .runtime import now

@@ -1,7 +1,5 @@
 """One link per endpoint, which the sessions of a client share while they renew at every endpoint."""
 
-from __future__ import annotations
-
 from .link import Link
 from .route import Route
 

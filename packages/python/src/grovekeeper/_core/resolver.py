@@ -1,7 +1,5 @@
 """Name lookups. gRPC would repeat a lookup for each channel, and abandon a slow one together with its channel."""
 
-from __future__ import annotations
-
 import asyncio
 import ipaddress
 import random

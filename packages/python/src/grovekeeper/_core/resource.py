@@ -1,7 +1,5 @@
 """The life cycle of everything that works in the background: sessions, watches, caches and locks."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import math

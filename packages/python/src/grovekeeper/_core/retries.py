@@ -1,7 +1,5 @@
 """Which failures are retried, and when."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The choice of the replica for a group of calls."""
 
-from __future__ import annotations
-
 import asyncio
 
 from .._errors import GroveError, OperationTimeoutError, TlsError

@@ -1,7 +1,5 @@
 """The background event loop, its behaviour at fork and exit, and the clock."""
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import concurrent.futures
@@ -17,7 +15,7 @@ import traceback
 import weakref
 from collections.abc import Callable, Coroutine
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any
 
 import grpc
 
@@ -32,8 +30,6 @@ from .cooperation import (
     uses_eventlet,
     uses_gevent,
 )
-
-T = TypeVar("T")
 
 log = logging.getLogger("grovekeeper")
 
@@ -202,7 +198,7 @@ async def done_within(future: asyncio.Future[Any], seconds: float) -> bool:
     return future.done()
 
 
-def in_thread(function: Callable[[], T]) -> asyncio.Future[T]:
+def in_thread[T](function: Callable[[], T]) -> asyncio.Future[T]:
     """Runs a blocking function in a daemon thread. An executor's thread would delay the exit of the interpreter."""
     result: concurrent.futures.Future[T] = concurrent.futures.Future()
     result.set_running_or_notify_cancel()
@@ -248,11 +244,11 @@ class Scope:
     def call_soon(self, callback: Callable[[], object]) -> None:
         self._loop.call_soon_threadsafe(callback)
 
-    def submit(self, coroutine: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T]:
+    def submit[T](self, coroutine: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T]:
         """Starts a call. Cancelling the future cancels the call, and `close` makes it fail with ClosedError."""
         return self._start(coroutine, self._calls)
 
-    def shielded(self, coroutine: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T]:
+    def shielded[T](self, coroutine: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T]:
         """Starts cleanup work that neither a cancellation nor `close` interrupts."""
         return self._start(coroutine, self._cleanups)
 
@@ -265,7 +261,9 @@ class Scope:
         """Records that the client's streams have ended, so that gRPC works in a child that is forked from now on."""
         _open_scopes.discard(self)
 
-    def _start(self, coroutine: Coroutine[Any, Any, T], tasks: set[asyncio.Task[Any]]) -> concurrent.futures.Future[T]:
+    def _start[T](
+        self, coroutine: Coroutine[Any, Any, T], tasks: set[asyncio.Task[Any]]
+    ) -> concurrent.futures.Future[T]:
         if self.detached:
             coroutine.close()
             self.check_usable()

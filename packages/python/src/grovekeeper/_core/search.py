@@ -1,7 +1,5 @@
 """Finds a usable replica without spending a silence limit on each frozen one."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from collections.abc import Callable

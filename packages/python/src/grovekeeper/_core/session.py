@@ -1,7 +1,5 @@
 """A session that owns ephemeral znodes."""
 
-from __future__ import annotations
-
 from .._errors import ClosedError, GroveError
 from .connection import Connection
 from .drain import Drain

@@ -1,7 +1,5 @@
 """Connects a session to the network and the clock."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

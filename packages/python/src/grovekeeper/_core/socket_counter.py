@@ -1,7 +1,5 @@
 """The number of bytes that a gRPC channel has received, which gRPC does not report. Only Linux supplies it."""
 
-from __future__ import annotations
-
 import ctypes
 import itertools
 import os
@@ -50,7 +48,7 @@ class SocketCounter:
                     return 0
             # A sandbox such as gVisor leaves the counter at 0.
             return int(struct.unpack_from("Q", info, _BYTES_RECEIVED_OFFSET)[0]) or None
-        except (OSError, struct.error):
+        except OSError, struct.error:
             return None
 
     def _info(self) -> bytes | None:

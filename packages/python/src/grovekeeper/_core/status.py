@@ -1,7 +1,5 @@
 """Conversion of gRPC failures into Grove's exceptions."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

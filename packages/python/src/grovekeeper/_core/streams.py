@@ -1,7 +1,5 @@
 """A Watch stream that resumes on another replica after a failure."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Awaitable, Callable
 

@@ -1,7 +1,5 @@
 """Collects the pages of a subtree."""
 
-from __future__ import annotations
-
 from .._conversion import stat_of
 from .._proto import coordination_pb2 as pb
 from .._types import Subtree, Znode

@@ -1,7 +1,5 @@
 """Wakes the application's event loops from the client's threads."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import weakref

@@ -4,8 +4,6 @@ The events come from the client's session. A watch that is behind that session, 
 its buffer was full, reads a Watch RPC until it has caught up.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import copy

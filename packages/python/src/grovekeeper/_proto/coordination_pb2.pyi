@@ -3,7 +3,8 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -159,7 +160,7 @@ class Acl(_message.Message):
     rights: int
     identity: Identity
     no_rights: bool
-    def __init__(self, rights: _Optional[int] = ..., identity: _Optional[_Union[Identity, _Mapping]] = ..., no_rights: bool = ...) -> None: ...
+    def __init__(self, rights: _Optional[int] = ..., identity: _Optional[_Union[Identity, _Mapping]] = ..., no_rights: _Optional[bool] = ...) -> None: ...
 
 class Credential(_message.Message):
     __slots__ = ("scheme", "credential")
@@ -219,7 +220,7 @@ class CallOptions(_message.Message):
     allow_read_only: bool
     zxid_before_first_attempt: int
     lock_session_id: int
-    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: bool = ..., zxid_before_first_attempt: _Optional[int] = ..., lock_session_id: _Optional[int] = ...) -> None: ...
+    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: _Optional[bool] = ..., zxid_before_first_attempt: _Optional[int] = ..., lock_session_id: _Optional[int] = ...) -> None: ...
 
 class CreateRequest(_message.Message):
     __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "next_sequence", "call")
@@ -243,7 +244,7 @@ class CreateRequest(_message.Message):
     no_data: bool
     next_sequence: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: bool = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: bool = ..., no_data: bool = ..., next_sequence: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: _Optional[bool] = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., no_data: _Optional[bool] = ..., next_sequence: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class CreateResponse(_message.Message):
     __slots__ = ("path", "stat", "zxid")
@@ -271,7 +272,7 @@ class DeleteRequest(_message.Message):
     expected_aversion: int
     as_owner: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: bool = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., as_owner: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., as_owner: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class DeleteResponse(_message.Message):
     __slots__ = ("deleted", "zxid")
@@ -289,7 +290,7 @@ class ExistsRequest(_message.Message):
     path: str
     watch: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., watch: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., watch: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class ExistsResponse(_message.Message):
     __slots__ = ("stat", "zxid")
@@ -307,7 +308,7 @@ class GetDataRequest(_message.Message):
     path: str
     watch: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., watch: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., watch: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class GetDataResponse(_message.Message):
     __slots__ = ("data", "stat", "no_data", "zxid")
@@ -319,7 +320,7 @@ class GetDataResponse(_message.Message):
     stat: Stat
     no_data: bool
     zxid: int
-    def __init__(self, data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., no_data: bool = ..., zxid: _Optional[int] = ...) -> None: ...
+    def __init__(self, data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., no_data: _Optional[bool] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class SetDataRequest(_message.Message):
     __slots__ = ("path", "data", "version", "no_data", "call")
@@ -333,7 +334,7 @@ class SetDataRequest(_message.Message):
     version: int
     no_data: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., version: _Optional[int] = ..., no_data: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., version: _Optional[int] = ..., no_data: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class SetDataResponse(_message.Message):
     __slots__ = ("stat", "zxid")
@@ -357,7 +358,7 @@ class PutRequest(_message.Message):
     parents: bool
     expected_mzxid: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: bool = ..., expected_mzxid: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class PutResponse(_message.Message):
     __slots__ = ("stat", "created", "zxid")
@@ -367,7 +368,7 @@ class PutResponse(_message.Message):
     stat: Stat
     created: bool
     zxid: int
-    def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., created: bool = ..., zxid: _Optional[int] = ...) -> None: ...
+    def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., created: _Optional[bool] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class GetSubtreeRequest(_message.Message):
     __slots__ = ("path", "page_size", "page_token", "without_data", "max_depth", "ephemeral_only", "call")
@@ -385,7 +386,7 @@ class GetSubtreeRequest(_message.Message):
     max_depth: int
     ephemeral_only: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., without_data: bool = ..., max_depth: _Optional[int] = ..., ephemeral_only: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., without_data: _Optional[bool] = ..., max_depth: _Optional[int] = ..., ephemeral_only: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class SubtreeNode(_message.Message):
     __slots__ = ("path", "data", "stat", "no_data", "unreadable")
@@ -399,7 +400,7 @@ class SubtreeNode(_message.Message):
     stat: Stat
     no_data: bool
     unreadable: bool
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., no_data: bool = ..., unreadable: bool = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., no_data: _Optional[bool] = ..., unreadable: _Optional[bool] = ...) -> None: ...
 
 class GetSubtreeResponse(_message.Message):
     __slots__ = ("nodes", "next_page_token", "cursor", "zxid")
@@ -431,7 +432,7 @@ class GetChildrenRequest(_message.Message):
     with_stat: bool
     skip_tag: str
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., watch: bool = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., with_data: bool = ..., with_stat: bool = ..., skip_tag: _Optional[str] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., watch: _Optional[bool] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., with_data: _Optional[bool] = ..., with_stat: _Optional[bool] = ..., skip_tag: _Optional[str] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class Child(_message.Message):
     __slots__ = ("name", "stat", "data", "no_data")
@@ -443,7 +444,7 @@ class Child(_message.Message):
     stat: Stat
     data: bytes
     no_data: bool
-    def __init__(self, name: _Optional[str] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., data: _Optional[bytes] = ..., no_data: bool = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., data: _Optional[bytes] = ..., no_data: _Optional[bool] = ...) -> None: ...
 
 class GetChildrenResponse(_message.Message):
     __slots__ = ("children", "stat", "entries", "next_page_token", "zxid")
@@ -779,7 +780,7 @@ class AddWatchRequest(_message.Message):
     types: _containers.RepeatedScalarFieldContainer[EventType]
     with_data: bool
     with_previous_data: bool
-    def __init__(self, path: _Optional[str] = ..., mode: _Optional[_Union[WatchMode, str]] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: bool = ..., with_previous_data: bool = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., mode: _Optional[_Union[WatchMode, str]] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: _Optional[bool] = ..., with_previous_data: _Optional[bool] = ...) -> None: ...
 
 class AddWatchResponse(_message.Message):
     __slots__ = ()
@@ -835,7 +836,7 @@ class SetWatchesRequest(_message.Message):
     cursor: bytes
     persistent_watches: _containers.RepeatedCompositeFieldContainer[PersistentWatch]
     as_zookeeper: bool
-    def __init__(self, relative_zxid: _Optional[int] = ..., data_paths: _Optional[_Iterable[str]] = ..., exists_paths: _Optional[_Iterable[str]] = ..., child_paths: _Optional[_Iterable[str]] = ..., persistent_paths: _Optional[_Iterable[str]] = ..., persistent_recursive_paths: _Optional[_Iterable[str]] = ..., cursor: _Optional[bytes] = ..., persistent_watches: _Optional[_Iterable[_Union[PersistentWatch, _Mapping]]] = ..., as_zookeeper: bool = ...) -> None: ...
+    def __init__(self, relative_zxid: _Optional[int] = ..., data_paths: _Optional[_Iterable[str]] = ..., exists_paths: _Optional[_Iterable[str]] = ..., child_paths: _Optional[_Iterable[str]] = ..., persistent_paths: _Optional[_Iterable[str]] = ..., persistent_recursive_paths: _Optional[_Iterable[str]] = ..., cursor: _Optional[bytes] = ..., persistent_watches: _Optional[_Iterable[_Union[PersistentWatch, _Mapping]]] = ..., as_zookeeper: _Optional[bool] = ...) -> None: ...
 
 class SetWatchesResponse(_message.Message):
     __slots__ = ()
@@ -923,7 +924,7 @@ class OpenSession(_message.Message):
     ALLOW_READ_ONLY_FIELD_NUMBER: _ClassVar[int]
     timeout_ms: int
     allow_read_only: bool
-    def __init__(self, timeout_ms: _Optional[int] = ..., allow_read_only: bool = ...) -> None: ...
+    def __init__(self, timeout_ms: _Optional[int] = ..., allow_read_only: _Optional[bool] = ...) -> None: ...
 
 class AttachSession(_message.Message):
     __slots__ = ("session_id", "session_secret", "last_zxid_seen", "allow_read_only")
@@ -935,7 +936,7 @@ class AttachSession(_message.Message):
     session_secret: bytes
     last_zxid_seen: int
     allow_read_only: bool
-    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., last_zxid_seen: _Optional[int] = ..., allow_read_only: bool = ...) -> None: ...
+    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., last_zxid_seen: _Optional[int] = ..., allow_read_only: _Optional[bool] = ...) -> None: ...
 
 class Ping(_message.Message):
     __slots__ = ("id",)
@@ -957,7 +958,7 @@ class SessionRequest(_message.Message):
     acknowledged_sequence: int
     ping: Ping
     event_cursors: bool
-    def __init__(self, open: _Optional[_Union[OpenSession, _Mapping]] = ..., attach: _Optional[_Union[AttachSession, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged_sequence: _Optional[int] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., event_cursors: bool = ...) -> None: ...
+    def __init__(self, open: _Optional[_Union[OpenSession, _Mapping]] = ..., attach: _Optional[_Union[AttachSession, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged_sequence: _Optional[int] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., event_cursors: _Optional[bool] = ...) -> None: ...
 
 class SessionResponse(_message.Message):
     __slots__ = ("items", "cluster_id")
@@ -1005,7 +1006,7 @@ class SessionStarted(_message.Message):
     read_only: bool
     max_frame_bytes: int
     orders_resent_reads: bool
-    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: bool = ..., max_frame_bytes: _Optional[int] = ..., orders_resent_reads: bool = ...) -> None: ...
+    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: _Optional[bool] = ..., max_frame_bytes: _Optional[int] = ..., orders_resent_reads: _Optional[bool] = ...) -> None: ...
 
 class Answer(_message.Message):
     __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "missed_events", "cause", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
@@ -1101,7 +1102,7 @@ class WatchEvent(_message.Message):
     previous_data_absent: bool
     no_data: bool
     no_previous_data: bool
-    def __init__(self, type: _Optional[_Union[EventType, str]] = ..., path: _Optional[str] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., previous_data: _Optional[bytes] = ..., data_absent: bool = ..., previous_data_absent: bool = ..., no_data: bool = ..., no_previous_data: bool = ...) -> None: ...
+    def __init__(self, type: _Optional[_Union[EventType, str]] = ..., path: _Optional[str] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., previous_data: _Optional[bytes] = ..., data_absent: _Optional[bool] = ..., previous_data_absent: _Optional[bool] = ..., no_data: _Optional[bool] = ..., no_previous_data: _Optional[bool] = ...) -> None: ...
 
 class Pong(_message.Message):
     __slots__ = ("id", "zxid", "confirmed_ms_ago", "behind_ms")
@@ -1123,7 +1124,7 @@ class Bookmark(_message.Message):
     zxid: int
     cursor: bytes
     access_changed: bool
-    def __init__(self, zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., access_changed: bool = ...) -> None: ...
+    def __init__(self, zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., access_changed: _Optional[bool] = ...) -> None: ...
 
 class SessionEnded(_message.Message):
     __slots__ = ("code", "message", "cause")
@@ -1157,7 +1158,7 @@ class WatchRequest(_message.Message):
     initial_state: bool
     max_depth: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., start_cursor: _Optional[bytes] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: bool = ..., with_previous_data: bool = ..., bookmark_interval_ms: _Optional[int] = ..., initial_state: bool = ..., max_depth: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., recursive: _Optional[bool] = ..., start_cursor: _Optional[bytes] = ..., types: _Optional[_Iterable[_Union[EventType, str]]] = ..., with_data: _Optional[bool] = ..., with_previous_data: _Optional[bool] = ..., bookmark_interval_ms: _Optional[int] = ..., initial_state: _Optional[bool] = ..., max_depth: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class WatchResponse(_message.Message):
     __slots__ = ("events", "zxid", "cursor", "clear_prefixes", "consistent", "cluster_id")
@@ -1173,7 +1174,7 @@ class WatchResponse(_message.Message):
     clear_prefixes: _containers.RepeatedScalarFieldContainer[str]
     consistent: bool
     cluster_id: str
-    def __init__(self, events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., clear_prefixes: _Optional[_Iterable[str]] = ..., consistent: bool = ..., cluster_id: _Optional[str] = ...) -> None: ...
+    def __init__(self, events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., clear_prefixes: _Optional[_Iterable[str]] = ..., consistent: _Optional[bool] = ..., cluster_id: _Optional[str] = ...) -> None: ...
 
 class OpenSessionRequest(_message.Message):
     __slots__ = ("timeout_ms", "call")

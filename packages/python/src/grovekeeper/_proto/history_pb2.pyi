@@ -4,7 +4,8 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -113,7 +114,7 @@ class GetHistoryInfoResponse(_message.Message):
     data_copies: _containers.RepeatedScalarFieldContainer[str]
     may_hide_znodes: bool
     lifted_denials: int
-    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ..., may_hide_znodes: bool = ..., lifted_denials: _Optional[int] = ...) -> None: ...
+    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ..., may_hide_znodes: _Optional[bool] = ..., lifted_denials: _Optional[int] = ...) -> None: ...
 
 class PastZnode(_message.Message):
     __slots__ = ("path", "data", "no_data", "stat", "acl", "unreadable")
@@ -129,7 +130,7 @@ class PastZnode(_message.Message):
     stat: _coordination_pb2.Stat
     acl: _containers.RepeatedCompositeFieldContainer[_coordination_pb2.Acl]
     unreadable: bool
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., no_data: bool = ..., stat: _Optional[_Union[_coordination_pb2.Stat, _Mapping]] = ..., acl: _Optional[_Iterable[_Union[_coordination_pb2.Acl, _Mapping]]] = ..., unreadable: bool = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., no_data: _Optional[bool] = ..., stat: _Optional[_Union[_coordination_pb2.Stat, _Mapping]] = ..., acl: _Optional[_Iterable[_Union[_coordination_pb2.Acl, _Mapping]]] = ..., unreadable: _Optional[bool] = ...) -> None: ...
 
 class Change(_message.Message):
     __slots__ = ("zxid", "time_ms", "type", "path", "cause", "session_id", "identities", "before", "after", "cursor")
@@ -175,7 +176,7 @@ class ListChangesRequest(_message.Message):
     before_cursor: bytes
     writer: str
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., since: _Optional[_Union[Moment, _Mapping]] = ..., until: _Optional[_Union[Moment, _Mapping]] = ..., limit: _Optional[int] = ..., without_data: bool = ..., before_cursor: _Optional[bytes] = ..., writer: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., recursive: _Optional[bool] = ..., since: _Optional[_Union[Moment, _Mapping]] = ..., until: _Optional[_Union[Moment, _Mapping]] = ..., limit: _Optional[int] = ..., without_data: _Optional[bool] = ..., before_cursor: _Optional[bytes] = ..., writer: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class ListChangesResponse(_message.Message):
     __slots__ = ("changes", "range", "has_more")
@@ -185,7 +186,7 @@ class ListChangesResponse(_message.Message):
     changes: _containers.RepeatedCompositeFieldContainer[Change]
     range: HistoryRange
     has_more: bool
-    def __init__(self, changes: _Optional[_Iterable[_Union[Change, _Mapping]]] = ..., range: _Optional[_Union[HistoryRange, _Mapping]] = ..., has_more: bool = ...) -> None: ...
+    def __init__(self, changes: _Optional[_Iterable[_Union[Change, _Mapping]]] = ..., range: _Optional[_Union[HistoryRange, _Mapping]] = ..., has_more: _Optional[bool] = ...) -> None: ...
 
 class ReadAtRequest(_message.Message):
     __slots__ = ("path", "at", "depth", "without_data", "call")
@@ -199,7 +200,7 @@ class ReadAtRequest(_message.Message):
     depth: int
     without_data: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., depth: _Optional[int] = ..., without_data: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., depth: _Optional[int] = ..., without_data: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class ReadAtResponse(_message.Message):
     __slots__ = ("at", "znodes")
@@ -222,7 +223,7 @@ class DiffRequest(_message.Message):
     to: Moment
     without_data: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., to: _Optional[_Union[Moment, _Mapping]] = ..., without_data: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ..., **kwargs) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., recursive: _Optional[bool] = ..., to: _Optional[_Union[Moment, _Mapping]] = ..., without_data: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ..., **kwargs) -> None: ...
 
 class Difference(_message.Message):
     __slots__ = ("path", "before", "after", "data_differs", "acl_differs")
@@ -236,7 +237,7 @@ class Difference(_message.Message):
     after: PastZnode
     data_differs: bool
     acl_differs: bool
-    def __init__(self, path: _Optional[str] = ..., before: _Optional[_Union[PastZnode, _Mapping]] = ..., after: _Optional[_Union[PastZnode, _Mapping]] = ..., data_differs: bool = ..., acl_differs: bool = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., before: _Optional[_Union[PastZnode, _Mapping]] = ..., after: _Optional[_Union[PastZnode, _Mapping]] = ..., data_differs: _Optional[bool] = ..., acl_differs: _Optional[bool] = ...) -> None: ...
 
 class DiffResponse(_message.Message):
     __slots__ = ("range", "differences")
@@ -266,7 +267,7 @@ class RestoreRequest(_message.Message):
     without_descendants: bool
     allow_partial: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., dry_run: bool = ..., overwrite: bool = ..., delete_newer: bool = ..., previewed_zxid: _Optional[int] = ..., without_descendants: bool = ..., allow_partial: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., at: _Optional[_Union[Moment, _Mapping]] = ..., dry_run: _Optional[bool] = ..., overwrite: _Optional[bool] = ..., delete_newer: _Optional[bool] = ..., previewed_zxid: _Optional[int] = ..., without_descendants: _Optional[bool] = ..., allow_partial: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class RestoreStep(_message.Message):
     __slots__ = ("path", "action", "reason")

@@ -4,7 +4,8 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -58,7 +59,7 @@ class HoldRequest(_message.Message):
     release: bool
     election: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: bool = ..., election: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: _Optional[bool] = ..., election: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class HoldResponse(_message.Message):
     __slots__ = ("state", "token", "valid_ms", "ahead", "holder", "reason", "znode", "session_id", "zxid", "next_call_ms")
@@ -110,7 +111,7 @@ class Holder(_message.Message):
     data: bytes
     since_ms: int
     session_id: int
-    def __init__(self, znode: _Optional[str] = ..., token: _Optional[int] = ..., holds: bool = ..., data: _Optional[bytes] = ..., since_ms: _Optional[int] = ..., session_id: _Optional[int] = ...) -> None: ...
+    def __init__(self, znode: _Optional[str] = ..., token: _Optional[int] = ..., holds: _Optional[bool] = ..., data: _Optional[bytes] = ..., since_ms: _Optional[int] = ..., session_id: _Optional[int] = ...) -> None: ...
 
 class FollowHoldersResponse(_message.Message):
     __slots__ = ("holders", "count", "zxid")

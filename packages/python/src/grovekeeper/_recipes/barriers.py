@@ -1,7 +1,5 @@
 """Barriers, and double barriers."""
 
-from __future__ import annotations
-
 import contextlib
 import uuid
 

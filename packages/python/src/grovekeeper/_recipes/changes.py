@@ -1,7 +1,5 @@
 """A watch that wakes a recipe."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from .._core.resource import Resource

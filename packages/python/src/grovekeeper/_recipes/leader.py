@@ -1,7 +1,5 @@
 """Follows the leader of an election."""
 
-from __future__ import annotations
-
 import math
 
 from .._core.mirrors import Mirror

@@ -1,7 +1,5 @@
 """Locks, semaphores and elections: an ephemeral sequential lock node that waits for the nodes before it."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The names and the order of lock nodes. `packages/lock-rules/cases.json` holds all of Grove's clients to them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

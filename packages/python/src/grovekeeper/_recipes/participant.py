@@ -1,7 +1,5 @@
 """Waits for an item of a queue or a place in a group, which the server keeps under a random ID."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import uuid
@@ -47,7 +45,7 @@ class _ServedNode(OwnedNode):
         while not self.settled.done():
             try:
                 await self._release()
-            except (BadArgumentsError, UnimplementedError):
+            except BadArgumentsError, UnimplementedError:
                 pass  # The first call was rejected for the same reason.
             except GroveError:
                 await asyncio.sleep(pause := min(2 * pause, MAX_REMOVAL_PAUSE))

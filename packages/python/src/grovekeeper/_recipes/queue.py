@@ -1,7 +1,5 @@
 """A worker's claim on an item of a queue."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 

@@ -1,7 +1,5 @@
 """What the recipes share: waiting for other clients, and owning an ephemeral znode."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import uuid

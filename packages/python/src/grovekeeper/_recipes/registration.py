@@ -1,7 +1,5 @@
 """The registration of a service instance."""
 
-from __future__ import annotations
-
 import math
 
 from .._core.connection import Connection

@@ -1,10 +1,8 @@
 """Calls to RecipeService. They use the connection of the recipes' session, and so need no failover of their own."""
 
-from __future__ import annotations
-
 import asyncio
 import math
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
@@ -14,8 +12,6 @@ from .._core.retries import Retries
 from .._core.status import FinalOutcomeUnknownError
 from .._errors import ConnectionLossError, GroveError, SessionExpiredError, ThrottledError
 from .._proto import coordination_pb2 as pb
-
-R = TypeVar("R", bound=Message)
 
 
 async def session_options(connection: Connection) -> pb.CallOptions:
@@ -28,7 +24,7 @@ async def session_options(connection: Connection) -> pb.CallOptions:
     return pb.CallOptions(session_id=core.id, session_secret=core.secret)
 
 
-async def call(connection: Connection, method: str, request: Any, response_type: type[R]) -> R:
+async def call[R: Message](connection: Connection, method: str, request: Any, response_type: type[R]) -> R:
     """Repeats a call until it has a result. Raises SessionExpiredError once the session in `request.call` has ended."""
     retries = Retries(connection.credentials, lambda *_: None, 1, math.inf)
     while (await session_options(connection)).session_id == request.call.session_id:

@@ -1,7 +1,5 @@
 """Reads and writes that several recipes need."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 

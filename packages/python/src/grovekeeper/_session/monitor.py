@@ -1,7 +1,5 @@
 """When to ping, when to leave a replica, and until when the leader has confirmed the session."""
 
-from __future__ import annotations
-
 import math
 
 from .._errors import ConnectionLossError, OperationTimeoutError

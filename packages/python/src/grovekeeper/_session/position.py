@@ -1,7 +1,5 @@
 """Varints, and the cursors that consist of them."""
 
-from __future__ import annotations
-
 Position = tuple[int, int]
 """A decoded cursor: every change up to this zxid and ordinal has been seen."""
 

@@ -1,7 +1,5 @@
 """Requests, and their order across the sessions of one client."""
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Carries requests across connections: in order, with each write applied once, and without going back in time."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from itertools import chain

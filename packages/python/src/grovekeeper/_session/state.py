@@ -1,7 +1,5 @@
 """The state that a session shares with its writer and its watches."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from itertools import chain

@@ -1,7 +1,5 @@
 """The persistent watches of a session, which are restored on each connection."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from .._chroot import Chroot

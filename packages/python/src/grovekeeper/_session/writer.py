@@ -1,7 +1,5 @@
 """Builds the frames of one connection: numbers the requests, batches them, and limits how many are in flight."""
 
-from __future__ import annotations
-
 from collections import deque
 
 from .._errors import DataTooLargeError

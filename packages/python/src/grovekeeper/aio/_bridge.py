@@ -1,17 +1,14 @@
 """How the asyncio API waits for the background loop. `_blocking/_bridge.py` is its counterpart."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib
 import functools
 import math
-import sys
 from collections.abc import Callable, Coroutine, Generator
 from contextlib import AbstractAsyncContextManager
 from types import TracebackType
-from typing import Any, Generic, ParamSpec, TypeVar
+from typing import Any
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
@@ -22,17 +19,13 @@ from .._core.watch import EventBuffer
 from .._recipes.recipe import HoldKeeper
 from .._types import Data, State
 
-P = ParamSpec("P")
-T = TypeVar("T")
-H = TypeVar("H", bound=AbstractAsyncContextManager[Any, None])
-
 UpdatedData = Data | Coroutine[Any, Any, Data]
 
 CALLS_OVERLAP = True
 """Tasks are ordered by their start, so a call that is awaited can be followed by others."""
 
 
-def _completion(future: concurrent.futures.Future[T]) -> asyncio.Future[None]:
+def _completion[T](future: concurrent.futures.Future[T]) -> asyncio.Future[None]:
     """Unlike `asyncio.wrap_future`, this logs no error if the application's loop is closed first."""
     loop = asyncio.get_running_loop()
     completion: asyncio.Future[None] = loop.create_future()
@@ -45,7 +38,7 @@ def _completion(future: concurrent.futures.Future[T]) -> asyncio.Future[None]:
     return completion
 
 
-async def wait(future: concurrent.futures.Future[T]) -> T:
+async def wait[T](future: concurrent.futures.Future[T]) -> T:
     try:
         await _completion(future)
         return future.result()
@@ -106,11 +99,11 @@ async def resolve(value: UpdatedData) -> Data:
     return await value if isinstance(value, Coroutine) else value
 
 
-def checked_work(function: T) -> T:
+def checked_work[T](function: T) -> T:
     return function
 
 
-class Opening(Coroutine[Any, Any, H], Generic[H]):
+class Opening[H: AbstractAsyncContextManager[Any, None]](Coroutine[Any, Any, H]):
     """A coroutine that returns a closable object, and that also works directly with `async with`."""
 
     def __init__(self, coroutine: Coroutine[Any, Any, H]) -> None:
@@ -139,7 +132,9 @@ class Opening(Coroutine[Any, Any, H], Generic[H]):
         await self._opened.__aexit__(kind, error, traceback)
 
 
-def opener(function: Callable[P, Coroutine[Any, Any, H]]) -> Callable[P, Opening[H]]:
+def opener[**P, H: AbstractAsyncContextManager[Any, None]](
+    function: Callable[P, Coroutine[Any, Any, H]],
+) -> Callable[P, Opening[H]]:
     @functools.wraps(function)
     def open_(*arguments: P.args, **options: P.kwargs) -> Opening[H]:
         return Opening(function(*arguments, **options))
@@ -156,8 +151,7 @@ class BodyGuard:
         self._task = task
         self._active = True
         self._cancelled = False
-        if sys.version_info >= (3, 11):
-            self._earlier_cancellations = task.cancelling()
+        self._earlier_cancellations = task.cancelling()
         keeper.on_loss = self._on_loss
         if keeper.loss() is not None:
             self._on_loss()
@@ -167,7 +161,7 @@ class BodyGuard:
         self._active = False
         if not self._cancelled:
             return False
-        if sys.version_info >= (3, 11) and self._task.uncancel() > self._earlier_cancellations:
+        if self._task.uncancel() > self._earlier_cancellations:
             return False
         return isinstance(error, asyncio.CancelledError)
 

@@ -1,11 +1,8 @@
 """The client and `connect`."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Awaitable, Callable, Iterable
 from types import TracebackType
-from typing import TypeVar
 
 from .._arguments import checked_data, checked_duration, checked_int, checked_path, checked_wait
 from .._conversion import encode_event_types
@@ -29,8 +26,6 @@ from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch, close_afte
 from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
-
-T = TypeVar("T")
 
 
 class Client(Tree):
@@ -189,7 +184,7 @@ class Client(Tree):
         leadership._resource.is_election = True
         return leadership
 
-    async def lead(
+    async def lead[T](
         self,
         path: str,
         function: Callable[[Lock], Awaitable[T]],

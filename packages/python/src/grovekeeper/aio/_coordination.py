@@ -1,7 +1,5 @@
 """Work queues and barriers."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 

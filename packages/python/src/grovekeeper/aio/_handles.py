@@ -1,11 +1,9 @@
 """Sessions, watches, locks and registrations."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Coroutine
 from types import TracebackType
-from typing import Any, Generic, TypeVar
+from typing import Any, Self
 
 from .._arguments import checked_data, checked_wait
 from .._core.drain import Drain
@@ -20,10 +18,6 @@ from .._recipes.recipe import HoldKeeper
 from .._recipes.registration import InstanceKeeper
 from .._types import Data, Event
 from ._bridge import CALLS_OVERLAP, BodyGuard, finish, wait, wait_directly, wait_for_cleanup, wait_for_event
-
-R = TypeVar("R", bound=Resource)
-H = TypeVar("H", bound="Handle[Any]")
-L = TypeVar("L", bound="Lock")
 
 CLOSE_WAIT = 3.0
 """Seconds that closing waits for the cluster. The cleanup then continues in the background."""
@@ -48,14 +42,14 @@ async def close_after_writes(
         drain.hurry()
 
 
-class Handle(Generic[R]):
+class Handle[R: Resource]:
     """A thread-safe object that works in the background until it or its client is closed."""
 
     def __init__(self, resource: R) -> None:
         self._resource = resource
         self._scope = resource.connection.scope
 
-    async def _start(self: H, deadline: float) -> H:
+    async def _start(self, deadline: float) -> Self:
         try:
             await wait(self._scope.submit(self._resource.start(deadline)))
         except BaseException:
@@ -71,7 +65,7 @@ class Handle(Generic[R]):
         """Stops the background work and releases what the object holds. Waits at most 3 s for the cluster."""
         await self._close(CLOSE_WAIT)
 
-    async def __aenter__(self: H) -> H:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(
@@ -185,7 +179,7 @@ class Lock(Handle[HoldKeeper]):
 
     _guard: BodyGuard | None = None
 
-    async def _start(self: L, deadline: float) -> L:
+    async def _start(self, deadline: float) -> Self:
         await super()._start(deadline)
         self._resource.begin_use()
         return self
@@ -253,7 +247,7 @@ class Lock(Handle[HoldKeeper]):
         elif now() < deadline and (read := self._resource.connection.start_catch_up(deadline)) is not None:
             await finish(read)
 
-    async def __aenter__(self: L) -> L:
+    async def __aenter__(self) -> Self:
         if self._guard is not None:
             raise RuntimeError("a Lock can be entered only once; acquire a new one from the client")
         self._guard = BodyGuard(self._resource)

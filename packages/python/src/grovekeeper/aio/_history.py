@@ -1,7 +1,5 @@
 """Queries about the past, and undo."""
 
-from __future__ import annotations
-
 from .._arguments import checked_duration, checked_flag, checked_int, checked_path
 from .._core import history
 from .._core.connection import Connection

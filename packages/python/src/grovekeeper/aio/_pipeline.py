@@ -1,9 +1,7 @@
 """Calls that return without waiting for their results."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from .. import op
 from .._arguments import checked_condition, checked_data, checked_flag, checked_path
@@ -16,10 +14,8 @@ from .._types import Acl, Data, PutResult, Stat, WriteResult, Znode
 from ._bridge import CALLS_OVERLAP, finish, sleep, wait_for_capacity
 from ._handles import Session
 
-T = TypeVar("T")
 
-
-class Pending(Generic[T]):
+class Pending[T]:
     """The future result of a call of a `Pipeline`."""
 
     def __init__(

@@ -1,7 +1,5 @@
 """The operations on the tree."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import AsyncIterator, Callable, Iterable
 from typing import Any

@@ -1,10 +1,7 @@
 """Local views that follow the cluster: a subtree cache, service discovery and the leader of an election."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import AsyncIterator, Callable, Generator
-from typing import Generic, TypeVar
 
 from .._arguments import checked_path, checked_wait
 from .._core.cache import SubtreeMirror
@@ -17,11 +14,8 @@ from .._types import CacheChange, Holder, Znode
 from ._bridge import wait
 from ._handles import Handle
 
-M = TypeVar("M", bound=Mirror)
-V = TypeVar("V")
 
-
-class View(Handle[M], Generic[M, V]):
+class View[M: Mirror, V](Handle[M]):
     """A local copy that is updated in the background.
 
     During an outage, reads return the last known state. While the cluster denies access, reads raise that error; they
@@ -73,7 +67,7 @@ class View(Handle[M], Generic[M, V]):
         await wait(self._scope.submit(mirror.wait(lambda: mirror.revision > revision, timeout)))
 
     @contextlib.contextmanager
-    def _skipping_refusals(self) -> Generator[None, None, None]:
+    def _skipping_refusals(self) -> Generator[None]:
         try:
             yield
         except GroveError as error:
