@@ -6,7 +6,18 @@ const { tiers } = require('./jest/tiers.cjs');
 
 const rootDir = join(__dirname, '..');
 /** The libraries that are published only as ES modules. */
-const esModules = '(jose|@exodus/bytes|fast-string-truncated-width)';
+const esModules = `(${[
+  'jose',
+  'commander',
+  'asn1js',
+  'fast-string-truncated-width',
+  'https-proxy-agent',
+  'agent-base',
+  'proxy-agent-negotiate',
+  '@exodus/bytes',
+  '@noble/hashes',
+  '@peculiar/[^/]+',
+].join('|')})`;
 const shared = {
   rootDir,
   testEnvironmentOptions: { globalsCleanup: 'off' },

@@ -4,7 +4,7 @@
 
 # This also selects the Node.js version of the archives. After changing it, update the checksums in
 # .config/scripts/archives/node-runtime.mjs. To use a mirror or a digest, pass --build-arg BASE_IMAGE=IMAGE.
-ARG BASE_IMAGE=node:24.24.0-bookworm-slim
+ARG BASE_IMAGE=node:26.15.1-bookworm-slim
 
 # Extract the files that `npm ci` reads, so that its layer stays cached until a dependency changes.
 FROM ${BASE_IMAGE} AS manifests

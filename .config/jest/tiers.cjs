@@ -24,7 +24,6 @@ exports.tiers = {
 exports.commitSteps = [
   { script: exports.tiers.basic.script },
   { script: 'verify', isBackground: true },
-  { script: 'test:other-nodes' },
   ...Object.keys(exports.tiers.extended.workers).map((project) => ({
     script: exports.tiers.extended.script,
     project,

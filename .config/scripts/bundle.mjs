@@ -18,23 +18,9 @@ const replicaBundle = join(replica, 'dist', 'replica.js');
 const cliBundle = join(repositoryRoot, 'services', 'cli', 'dist', 'grove.js');
 /** The line that esbuild writes before the code of each source file. */
 const SOURCE_COMMENT = /^\/\/ (\S+\.\w+)$/;
-/** The compiled files that import a library which is published only as an ES module. */
-const ES_MODULE_IMPORTERS = ['packages/wire/dist/encoding/text-file.js', 'services/cli/dist/output/text-width.js'];
-
-/**
- * Replaces a compiled file with a bundle of its source, because Node.js cannot `require` an ES module before 20.19 and 22.12.
- * @param {string} compiled
- */
-async function inlineLibraries(compiled) {
-  const outfile = join(repositoryRoot, compiled);
-  if (!readFileSync(outfile, 'utf8').includes('require(')) return;
-  const { build } = await import('esbuild');
-  await build({ ...bundleOptions(), entryPoints: [compiled.replace('/dist/', '/src/').replace(/js$/, 'ts')], outfile });
-}
 
 /** Rebuilds each bundle that is older than one of its input files. */
 export async function ensureBundled() {
-  await Promise.all(ES_MODULE_IMPORTERS.map(inlineLibraries));
   /** @type {(bundle: string) => boolean} */
   const isStale = (bundle) => !existsSync(bundle) || statSync(bundle).mtimeMs < newestInput(bundle);
   await Promise.all([isStale(replicaBundle) && bundleReplica(replicaBundle), isStale(cliBundle) && bundleCli(cliBundle)]);
@@ -54,7 +40,8 @@ export async function bundleReplica(outfile, entry = join(replica, 'src', 'main.
   /** @type {(args: import('esbuild').OnResolveArgs) => import('esbuild').OnResolveResult | null} */
   const resolve = ({ kind, path, importer, resolveDir }) => {
     const isLazy = kind === 'dynamic-import' || (kind === 'require-call' && importer.endsWith('.ts'));
-    if (!isLazy || isBuiltin(path)) return null;
+    // https-proxy-agent imports `kerberos` for an option that Grove does not set.
+    if (!isLazy || isBuiltin(path) || path === 'kerberos') return null;
     const name = `${basename(path, '.js')}.bundle.js`;
     separate.set(name, path.startsWith('.') ? join(resolveDir, path) : createRequire(join(resolveDir, name)).resolve(path));
     return { path: `./${name}`, external: true };
@@ -183,7 +170,7 @@ export function bundleOptions() {
   return /** @type {const} */ ({
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     absWorkingDir: repositoryRoot,
     // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
     alias: sourceAliases(),

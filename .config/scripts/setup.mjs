@@ -15,14 +15,9 @@ export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.
 /** Thrown if a setup step fails. The message is shown to the user. */
 export class SetupError extends Error {}
 
-/** The oldest Node.js that package.json's `engines` allows. */
-export function oldestNode() {
-  return readJson('package.json').engines.node.replace('>=', '');
-}
-
 /** Throws a clear error if Node.js is too old. */
 export function ensureNodeVersion() {
-  const required = oldestNode();
+  const required = readJson('package.json').engines.node.replace('>=', '');
   if (compareVersions(process.versions.node, required) < 0) {
     throw new SetupError(`Grove needs Node.js ${required} or newer, but the current version is ${process.versions.node}.`);
   }

@@ -25,11 +25,10 @@ jobs:
           - npm run test:extended -- --no-skips --project cluster --shard 2/3
           - npm run test:extended -- --no-skips --project cluster --shard 3/3
           - npm run test:extended -- --no-skips --project load
-          - npm run test:other-nodes -- --no-skips
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # Tests create network namespaces and mounts, and check that orphaned processes disappear.
       options: --privileged --init
     env:

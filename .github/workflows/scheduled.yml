@@ -24,7 +24,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     env:
       GROVE_BROWSER_REQUIRED: "1"
@@ -37,7 +37,7 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Install the emulator for the arm64 archive
         if: contains(matrix.command, 'test:long')
-        run: apt-get install -qq -y --no-install-recommends qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross
+        run: apt-get install -qq -y --no-install-recommends qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libatomic1-arm64-cross
       - name: Install Gradle
         if: contains(matrix.command, 'test:long')
         run: |
@@ -68,5 +68,5 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: npm run test:kubernetes -- --no-skips

@@ -74,7 +74,7 @@ export async function recordedConnection(address: string, method: string, messag
       sockets.add(socket);
       socket.on('error', () => undefined);
     }
-    client.on('data', (piece) => pieces.push(piece));
+    client.on('data', (piece: Buffer) => pieces.push(piece));
     client.pipe(server);
     server.pipe(client);
   });

@@ -65,7 +65,7 @@ export class CounterWriters {
   private async writeInSession(system: System, endpoint: string): Promise<void> {
     const socket = connectTcp({ host: '127.0.0.1', port: Number(endpoint.split(':')[1]), timeout: SILENCE_MS });
     const client = new TestConnection((bytes) => socket.write(bytes));
-    socket.on('data', (piece) => client.take(piece));
+    socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('timeout', () => socket.destroy());
     socket.on('error', () => undefined);
     const closed = new Promise<void>((resolve) => socket.on('close', resolve)).then(() => client.closed());

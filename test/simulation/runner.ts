@@ -19,12 +19,9 @@ const WORKER_FILE = join(__filename.endsWith('.ts') ? join(__dirname, '..', 'dis
 
 /**
  * Most objects live for only milliseconds, so the young generation is large. Optimized code is kept from one seed to the next, and no core is
- * free for V8's background threads. Versions after Node.js 20 have no interrupt budget.
+ * free for V8's background threads.
  */
-const WORKER_NODE_ARGS = [
-  ...['--max-semi-space-size=64', '--retain-maps-for-n-gc=1000', '--no-flush-bytecode', '--single-threaded-gc'],
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=600000'] : []),
-];
+const WORKER_NODE_ARGS = ['--max-semi-space-size=64', '--retain-maps-for-n-gc=1000', '--no-flush-bytecode', '--single-threaded-gc'];
 
 /** A process that runs the seeds of one scenario, one at a time. */
 export class Worker {

@@ -39,7 +39,6 @@ for (const { name, output } of results) if (output !== '') console.log(`══ O
 for (const { name, seconds } of results) console.log(`${seconds.toFixed(0).padStart(5)} s  ${name}`);
 console.log(`${(performance.now() / 1000).toFixed(0).padStart(5)} s  in total`);
 finish({
-  // A test that is repeated on another Node.js version counts again only if it fails.
-  passed: results.reduce((sum, { script, passed }) => (script === 'test:other-nodes' ? sum : sum + passed), 0),
+  passed: results.reduce((sum, { passed }) => sum + passed, 0),
   failures: results.flatMap(({ failures }) => failures),
 });

@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { nodeVersion as shippedNode } from '../archives/node-runtime.mjs';
 import { report, repositoryRoot, SetupError } from '../setup.mjs';
 
-export const newestNode = '26.10.0';
-
 /** @typedef {{ version: string, program: string }} NodeRuntime */
 
 /** @type {NodeRuntime} */

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs the languages and test tools in a node:20-bookworm container.
+description: Installs the languages and test tools in a node:26-bookworm container.
 runs:
   using: composite
   steps:
@@ -7,6 +7,13 @@ runs:
       with:
         go-version-file: packages/go/go.mod
         cache-dependency-path: "**/go.sum"
+    - uses: actions/setup-python@v6
+      with:
+        python-version: "3.15"
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

@@ -1,6 +1,6 @@
 /** Loads MIT Kerberos and declares the functions that Grove calls (RFC 2744 and krb5.h). */
 import { createRequire } from 'node:module';
-import type * as Koffi from 'koffi' with { 'resolution-mode': 'import' };
+import type * as Koffi from 'koffi';
 
 const LIBRARY = 'libgssapi_krb5.so.2';
 /** Stack for asynchronous calls. koffi's default is too small for the system's resolver. */

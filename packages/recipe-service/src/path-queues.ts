@@ -1,4 +1,4 @@
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import { ErrorCode, encodeUtf8 } from '@grove/wire';
 import { PathQueue } from './path-queue';
 import type { QueueSnapshot } from './queue-snapshot';

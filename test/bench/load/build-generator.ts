@@ -20,7 +20,7 @@ async function bundle(outfile: string): Promise<string> {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     alias: Object.fromEntries(
       readdirSync(PACKAGES).flatMap(
         (name) =>

@@ -1,5 +1,5 @@
 /** Every library accepts the endpoints, files and credentials that `grove` accepts. */
-import { createPrivateKey, generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { TestAuthority, writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
 import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
@@ -16,7 +16,7 @@ type Input = Readonly<Partial<Record<keyof Files, string | Buffer>>>;
 const authority = new TestAuthority('CN=root');
 const signer = new TestSigner('https://login.example');
 const server = authority.issue('CN=grove');
-const issue = (keys?: KeyPairKeyObjectResult): Pick<Files, 'cert' | 'key'> => {
+const issue = (keys?: { publicKey: KeyObject; privateKey: KeyObject }): Pick<Files, 'cert' | 'key'> => {
   const { cert, key } = authority.issue('CN=di', undefined, undefined, undefined, keys);
   return { cert: cert.toString(), key: key.toString() };
 };

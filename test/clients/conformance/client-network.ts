@@ -106,7 +106,7 @@ export class ClientNetwork {
         if (!isStalled) replica.destroy();
       });
     }
-    client.on('data', (bytes) => {
+    client.on('data', (bytes: Buffer) => {
       if (isStalled) return;
       tap?.(bytes);
       if (this.delayed !== null && bytes.includes(this.delayed.marker)) {

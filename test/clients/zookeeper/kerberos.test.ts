@@ -60,7 +60,7 @@ const tokenOf = async (env: Environment): Promise<Uint8Array> => Buffer.from((aw
 async function present(id: number, token: Uint8Array): Promise<number | undefined> {
   const socket = dial(Number(endpointOf(id).split(':')[1]), '127.0.0.1');
   const client = new TestConnection((bytes) => socket.write(bytes));
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   try {

@@ -37,7 +37,7 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
       outfile: join(directory, file),
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       alias: Object.fromEntries(
         packages.flatMap((name) => [
           [`@grove/${name}`, join(source(name), 'index.ts')],

@@ -37,7 +37,7 @@ suite(`grove migrate run and ZooKeeper's clients${'missing' in found ? ` (${foun
     const socket = connectTcp(port, '127.0.0.1');
     sockets.push(socket);
     const client = new TestConnection((bytes) => socket.write(bytes));
-    socket.on('data', (piece) => client.take(piece));
+    socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined);
     socket.on('close', () => client.closed());
     const response = await client.connect(request);

@@ -40,7 +40,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
     const socket = connectTcp(port, '127.0.0.1');
     sockets.push(socket);
     const client = new TestConnection((bytes) => socket.write(bytes));
-    socket.on('data', (piece) => client.take(piece));
+    socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined);
     socket.on('close', () => client.closed());
     const response = await client.connect({ timeoutMs: 40_000, ...request });

@@ -44,7 +44,7 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
     const socket = connectTcp(Number(server.endpoint.split(':')[1]), '127.0.0.1');
     sockets.push(socket);
     const client = new TestConnection((bytes) => socket.write(bytes));
-    socket.on('data', (piece) => client.take(piece));
+    socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined);
     socket.on('close', () => client.closed());
     const response = await client.connect({ timeoutMs: 120_000, ...request });

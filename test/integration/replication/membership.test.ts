@@ -144,7 +144,7 @@ async function removeByZooKeeper(cluster: GroveCluster, by: number, removedId: n
   const port = Number(cluster.zooKeeperEndpoints()[by - 1]?.split(':')[1]);
   const socket = connectTcp(port, '127.0.0.1');
   const client = new TestConnection((bytes) => socket.write(bytes));
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   try {

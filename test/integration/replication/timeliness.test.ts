@@ -89,7 +89,7 @@ async function idleZooKeeperClient(endpoint: string): Promise<{ isConnected(): b
   const socket = connectTcp(Number(port), host).on('error', () => undefined);
   const client = new TestConnection((bytes) => socket.write(bytes));
   const silence = setTimeout(() => socket.destroy(), (SESSION_TIMEOUT_MS * 2) / 3);
-  socket.on('data', (piece) => {
+  socket.on('data', (piece: Buffer) => {
     silence.refresh();
     client.take(piece);
   });

@@ -41,7 +41,7 @@ function nameOf(data: Uint8Array | null | undefined): string {
 async function zooKeeperSession(id: number): Promise<TestConnection> {
   const socket = connectTcp(Number(cluster.zooKeeperEndpoints()[id - 1]?.split(':')[1]), '127.0.0.1');
   const client = new TestConnection((bytes) => socket.write(bytes));
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   await client.connect({ timeoutMs: 40_000 });

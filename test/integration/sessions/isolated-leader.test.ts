@@ -72,7 +72,7 @@ async function zooKeeperHolder(cluster: GroveCluster, id: number): Promise<Holde
   const socket = connectTcp(Number(port), host);
   const client = new TestConnection((bytes) => socket.write(bytes));
   let receivedMs = 0;
-  socket.on('data', (piece) => {
+  socket.on('data', (piece: Buffer) => {
     receivedMs = performance.now();
     client.take(piece);
   });

@@ -16,7 +16,7 @@ async function createUntilClosed(endpoint: string, parent: string, depth: number
   const socket = connect({ host, port: Number(port), noDelay: true });
   const client = new TestConnection((bytes) => socket.write(bytes));
   let isClosed = false;
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => {
     isClosed = true;

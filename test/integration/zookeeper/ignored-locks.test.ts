@@ -27,7 +27,7 @@ function dial(): TestConnection {
   const socket = connectTcp(Number(cluster.zooKeeperEndpoints()[0]?.split(':')[1]), '127.0.0.1');
   cluster.closed.addEventListener('abort', () => socket.destroy());
   const client = new TestConnection((bytes) => socket.write(bytes));
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   return client;
 }

@@ -42,7 +42,7 @@ async function dial(replica: number, request: Partial<ConnectRequest>): Promise<
     const socket = connectTcp(portOf(replica), '127.0.0.1');
     sockets.push(socket);
     const client = new TestConnection((bytes) => socket.write(bytes));
-    socket.on('data', (piece) => client.take(piece));
+    socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined);
     socket.on('close', () => client.closed());
     return { client, response: await client.connect(request) };

@@ -30,7 +30,7 @@ async function session(port: number, request: Partial<ConnectRequest> = {}): Pro
   const socket = connectTcp(port, '127.0.0.1');
   sockets.push(socket);
   const client = new TestConnection((bytes) => socket.write(bytes));
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   return { client, socket, response: await client.connect({ timeoutMs: 4_000, ...request }) };

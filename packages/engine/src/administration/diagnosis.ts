@@ -3,7 +3,7 @@ import { Feature, ZOOKEEPER_MARKER } from '@grove/tree';
 import type { PolicyView, ReadOutcome } from '@grove/tree';
 import { CauseMessage, ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation, QuotaUse, ResultOf, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
 import type { Context } from '../context';

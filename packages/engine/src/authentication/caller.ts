@@ -1,6 +1,6 @@
 import { KEY_MARKER_PREFIX } from '@grove/tree';
 import { CauseMessage, ErrorCode, decodeUtf8 } from '@grove/wire';
-import { sha1 } from '@noble/hashes/legacy';
+import { sha1 } from '@noble/hashes/legacy.js';
 import type { Caller, Credential } from '../api';
 import { fixedLimits } from '../defaults';
 

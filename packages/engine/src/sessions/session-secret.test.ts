@@ -1,4 +1,4 @@
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import { hashSessionSecret } from './session-secret';
 
 test('consecutive secrets of any length get their own SHA-256 hashes', () => {

@@ -13,7 +13,7 @@ import {
   writeWatchEvent,
 } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import type { WatchCall } from '../api';
 import { eventOf } from './change-events';
 import { isInMemory } from './disk-replay';

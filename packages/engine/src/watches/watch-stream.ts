@@ -1,7 +1,7 @@
 import { requestedValuesOf, textBytes } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import type { WatchCall, WatchSink } from '../api';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';

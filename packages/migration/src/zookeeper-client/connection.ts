@@ -95,7 +95,7 @@ export class ZooKeeperConnection {
   ) {
     this.server = `${options.host}:${options.port}`;
     this.lastZxid = options.lastZxidSeen;
-    socket.on('data', (piece) => this.onData(piece));
+    socket.on('data', (piece: Buffer) => this.onData(piece));
     socket.on('error', (error: Error & { readonly reason?: string }) => {
       // `authorizationError` is declared as an Error, but at run time it is a string or null.
       const isUntrusted = socket instanceof TLSSocket && typeof (socket.authorizationError as unknown) === 'string';

@@ -1,4 +1,4 @@
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 import { ErrorCode, Right, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
 import type { MultiPart, RecipeRequest, UnaryAnswer } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';

@@ -1,4 +1,3 @@
-// @ts-expect-error The library is an ES module. bundle.mjs inlines it into the compiled file.
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
 declare class TextDecoder {

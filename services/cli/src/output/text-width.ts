@@ -1,4 +1,3 @@
-// @ts-expect-error The library is an ES module. bundle.mjs inlines it into the compiled file.
 import measure from 'fast-string-truncated-width';
 
 /** Returns the number of terminal columns that the text occupies. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@grove/telemetry';
-import type { JWTVerifyGetKey } from 'jose' with { 'resolution-mode': 'import' };
+import type { JWTVerifyGetKey } from 'jose';
 import type { Issuer } from './issuers';
 import type { KeySet } from './saved-keys';
 

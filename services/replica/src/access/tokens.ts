@@ -1,6 +1,6 @@
 import type { TokenClaims, Verdict } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
-import type { JWTVerifyGetKey, JWTVerifyOptions, JWTVerifyResult } from 'jose' with { 'resolution-mode': 'import' };
+import type { JWTVerifyGetKey, JWTVerifyOptions, JWTVerifyResult } from 'jose';
 import type { TokenSettings } from '../configuration/access';
 import { FairQueue } from './fair-queue';
 import { IssuerKeys } from './issuer-keys';

@@ -69,7 +69,7 @@ class ShipperProcess {
     this.shipper = shipper;
     if (this.isStopping) shipper.stop();
     await shipper.run(intervalMs);
-    process.disconnect();
+    process.disconnect?.();
   }
 
   private call<T>(method: keyof ShippingSource, argument?: unknown): Promise<T> {

@@ -73,7 +73,7 @@ function certificateIdentities(fingerprint: string, raw: Buffer): readonly strin
   if (identities === undefined) {
     if (subjects.size >= subjectsKept) subjects.clear();
     const certificate = new X509Certificate(raw);
-    // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
+    // For an empty subject, Node.js can return undefined, although the declared type is string.
     const subject = (certificate.subject as string | undefined) ?? '';
     const names = [...new Set([distinguishedName(subject), javaSubject(raw)])].flatMap((name) => (name === null ? [] : `x509:${name}`));
     const key = createHash('sha256').update(certificate.publicKey.export({ type: 'spki', format: 'der' }));

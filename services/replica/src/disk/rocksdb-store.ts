@@ -7,7 +7,6 @@ import { processMemoryBytes } from '../configuration/process-memory';
 import { bindingToLoad } from '../native-binding';
 import { openFiles } from '../process/open-files';
 import { BackgroundErrorMonitor, removeOldLogs } from './background-errors';
-import { blockBytes } from './block-size';
 
 type Database = ReturnType<typeof rocksdb>;
 type Iterator = ReturnType<Database['iterator']>;
@@ -42,10 +41,7 @@ export function rocksDbSettings(directory: string, use: StoreUse | SegmentSettin
 
 export function logWriteBufferBytes(directory: string): number {
   const stats = statfsSync(dirname(directory));
-  const fitting = Math.min(
-    processMemoryBytes() * WRITE_BUFFER_SHARE_OF_MEMORY,
-    stats.blocks * blockBytes(dirname(directory), stats) * WRITE_BUFFER_SHARE_OF_VOLUME,
-  );
+  const fitting = Math.min(processMemoryBytes() * WRITE_BUFFER_SHARE_OF_MEMORY, stats.blocks * stats.frsize * WRITE_BUFFER_SHARE_OF_VOLUME);
   return Math.max(1024 * 1024, Math.min(LOG_WRITE_BUFFER_BYTES_MAX, Math.floor(fitting)));
 }
 

@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, statf
 import { join } from 'node:path';
 import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
-import { blockBytes } from '../disk/block-size';
 import { listStores } from '../recovery/staging-directory';
 
 /**
@@ -38,7 +37,7 @@ export class PodVolume {
     mkdirSync(kept, { recursive: true, mode: 0o700 });
     for (const name of listStores(dataDir)) renameSync(join(dataDir, name), join(kept, name));
     const stats = statfsSync(dataDir);
-    const isKept = stats.bavail * blockBytes(dataDir, stats) >= bytesOf(kept) + reserveBytes;
+    const isKept = stats.bavail * stats.frsize >= bytesOf(kept) + reserveBytes;
     if (!isKept) rmSync(kept, { recursive: true, force: true });
     rmSync(join(dataDir, LEFT_CLUSTER_FILE));
     return isKept ? kept : '';

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import type * as Koffi from 'koffi' with { 'resolution-mode': 'import' };
+import type * as Koffi from 'koffi';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

@@ -37,8 +37,7 @@ test('functions are optimized early only under load, so that a light load does n
   const early = calls(...appliedFlags);
   expect(early).toBeLessThanOrEqual(unset);
   setOptimizingEarly(false);
-  // Node.js 20 has no such setting.
-  expect(calls(...appliedFlags)).toBeGreaterThanOrEqual(process.versions.node.startsWith('20.') ? early : 2 * early);
+  expect(calls(...appliedFlags)).toBeGreaterThanOrEqual(2 * early);
 });
 
 /** A script that applies the flags, allocates many objects, retains every tenth for a while, and prints the young generation's size. */

@@ -1,8 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import type { Activity } from './allocator';
 
-const NODE_MAJOR = Number.parseInt(process.versions.node, 10);
-
 /**
  * Heap growth allowed between major garbage collections, in percent. V8 counts buffer memory toward this growth. The object heap is small
  * (about 20 MB, because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so V8's default causes four
@@ -24,10 +22,9 @@ const NEW_SPACE_GROWTH_FACTOR = 1;
  * functions, most of which are not inlined with the default limits. See DESIGN.md, "Compilation".
  */
 const INLINED_BYTES_MAX = 1_000;
-/** On Node.js 20, the larger budget only adds compilation time. */
-const INLINED_TOGETHER_BYTES_MAX = NODE_MAJOR > 20 ? 4_500 : 3_000;
+const INLINED_TOGETHER_BYTES_MAX = 4_500;
 
-/** V8 optimizes a function after about this many calls. Node.js 20 has no such setting. See DESIGN.md, "Compilation". */
+/** V8 optimizes a function after about this many calls. See DESIGN.md, "Compilation". */
 const EARLY_CALLS = 2_000;
 const LATE_CALLS = 10_000;
 
@@ -57,7 +54,7 @@ export function setHeapGrowth(activity: Activity): void {
 
 /** Takes effect for each function when it is next compiled, or has used up its current threshold. */
 export function setOptimizingEarly(isEarly: boolean): void {
-  if (NODE_MAJOR > 20) setFlagsFromString(`--invocation-count-for-turbofan=${isEarly ? EARLY_CALLS : LATE_CALLS}`);
+  setFlagsFromString(`--invocation-count-for-turbofan=${isEarly ? EARLY_CALLS : LATE_CALLS}`);
 }
 
 /**

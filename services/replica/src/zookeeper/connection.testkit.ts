@@ -69,7 +69,7 @@ export async function dial(): Promise<Client> {
   const socket = connect(port, '127.0.0.1');
   sockets.push(socket);
   const client = Object.assign(new TestConnection((bytes) => socket.write(bytes)), { socket });
-  socket.on('data', (piece) => client.take(piece));
+  socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   await new Promise((resolve) => socket.once('connect', resolve));

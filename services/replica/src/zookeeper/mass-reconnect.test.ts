@@ -26,7 +26,7 @@ test('ZooKeeper clients keep their sessions while their connect requests wait fo
       const socket = connect(port, '127.0.0.1');
       sockets.push(socket);
       const client = new TestConnection((bytes) => socket.write(bytes));
-      socket.on('data', (piece) => client.take(piece));
+      socket.on('data', (piece: Buffer) => client.take(piece));
       return client.connect({ sessionId: BigInt(sessionId), password: secret });
     });
     while (engine.status().connections < SESSIONS) await nextTick();

@@ -92,7 +92,7 @@ function filesOf(word: string, dir: string): string[] {
 
 function certificateOf(file: string): Certificate {
   const { certificate } = readCertificate(file);
-  // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
+  // For an empty subject, Node.js can return undefined, although the declared type is string.
   const subject = subjectOfLines(certificate.subject || '');
   return {
     file,
