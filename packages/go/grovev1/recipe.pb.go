@@ -183,10 +183,10 @@ type HoldRequest struct {
 	// value in the first call is used.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
 	// The caller's credentials, and two options that require feature level 8. The other fields are ignored.
-	//   - `session_id` and `session_secret`, the same in every call: this session owns the lock node, and each call renews
-	//     it. The node lasts until it is released or the session ends. If the session was opened with a password, the call
-	//     keeps that login, even after a planned password rotation. A release requires no credentials.
-	//   - `zxid_before_first_attempt`: a first call that is delayed until its `id` is forgotten creates no lock node.
+	// - `session_id` and `session_secret`, the same in every call: this session owns the lock node, and each call renews
+	//   it. The node lasts until it is released or the session ends. If the session was opened with a password, the call
+	//   keeps that login, even after a planned password rotation. A release requires no credentials.
+	// - `zxid_before_first_attempt`: a first call that is delayed until its `id` is forgotten creates no lock node.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -9,6 +9,6 @@ if [ ! -e /sys/fs/cgroup/memory/memory.limit_in_bytes ]; then
 fi
 command -v apt-get >/dev/null || problems+=('apt-get was not found. Use Debian 12, whose packages provide containerd and buildah.')
 command -v micromamba >/dev/null || problems+=('micromamba was not found. Install it; it provides Kubernetes and Helm from conda-forge.')
-command -v go >/dev/null || problems+=('Go was not found. Install Go 1.25 or newer; it builds cert-manager and kube-network-policies.')
+command -v go >/dev/null || problems+=('Go was not found. Install Go 1.27 or newer; it builds cert-manager and kube-network-policies.')
 [ "$(uname -m)" = x86_64 ] || problems+=('The base image is built for x86-64. Use an x86-64 machine.')
 [ ${#problems[@]} = 0 ] || fail "$(printf '%s\n' "${problems[@]}")"

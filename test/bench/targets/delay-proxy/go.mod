@@ -1,3 +1,3 @@
 module grove.dev/bench/delay-proxy
 
-go 1.21
+go 1.27.0
