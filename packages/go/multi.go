@@ -153,7 +153,7 @@ func decodeRead(path string, part readResult) Result {
 		return Result{Node: decodeNode(path, r.Data, r.Stat)}
 	}
 	if r := part.GetGetChildren(); r != nil {
-		return Result{Node: Node{Path: path, Stat: decodeStat(r.Stat)}, Children: r.Children}
+		return Result{Path: path, Stat: decodeStat(r.Stat), Children: r.Children}
 	}
-	return Result{Node: Node{Path: path, Stat: decodeStat(part.GetExists().GetStat())}}
+	return Result{Path: path, Stat: decodeStat(part.GetExists().GetStat())}
 }

@@ -2,13 +2,12 @@ package grove
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
 	"google.golang.org/protobuf/proto"
 
@@ -53,10 +52,7 @@ func checkRecipePath(path string) error {
 
 // protectedName returns a name in the style of Curator's protected znodes.
 func protectedName(tag string) string {
-	var id [16]byte
-	rand.Read(id[:])
-	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
-	return fmt.Sprintf("_c_%x-%x-%x-%x-%x-%s", id[:4], id[4:6], id[6:8], id[8:10], id[10:], tag)
+	return "_c_" + uuid.NewV4().String() + "-" + tag
 }
 
 // createChild creates an ephemeral sequential child of path. Missing parents become containers, unless o.parents is set.

@@ -246,7 +246,7 @@ func fill(work job) error {
 	next.Store(int64(work.From))
 	var failure atomic.Value
 	var workers sync.WaitGroup
-	for n := 0; n < fillSessions*fillOutstanding; n++ {
+	for n := range fillSessions * fillOutstanding {
 		workers.Add(1)
 		go func(connection *grpc.ClientConn) {
 			defer workers.Done()

@@ -24,7 +24,7 @@ var (
 
 type quiet struct{}
 
-func (quiet) Printf(string, ...interface{}) {}
+func (quiet) Printf(string, ...any) {}
 
 func connected() *zk.Conn {
 	conn, events, err := zk.Connect(hosts, 10*time.Second, zk.WithLogger(quiet{}))
@@ -48,7 +48,7 @@ func check(err error) {
 	}
 }
 
-func holds(condition bool, details ...interface{}) {
+func holds(condition bool, details ...any) {
 	if !condition {
 		panic(fmt.Sprint(details...))
 	}
@@ -190,15 +190,13 @@ func locks(one, two *zk.Conn) {
 	var order []string
 	var mutex sync.Mutex
 	var all sync.WaitGroup
-	for n := 0; n < 4; n++ {
+	for n := range 4 {
 		conn := one
 		if n%2 == 1 {
 			conn = two
 		}
 		name := fmt.Sprint(n)
-		all.Add(1)
-		go func() {
-			defer all.Done()
+		all.Go(func() {
 			lock := zk.NewLock(conn, root+"/lock", open)
 			check(lock.Lock())
 			mutex.Lock()
@@ -209,7 +207,7 @@ func locks(one, two *zk.Conn) {
 			order = append(order, name)
 			mutex.Unlock()
 			check(lock.Unlock())
-		}()
+		})
 	}
 	all.Wait()
 	holds(len(order) == 8, order)

@@ -53,7 +53,7 @@ func main() {
 		panic(err)
 	}
 	addresses := []resolver.Address{}
-	for _, endpoint := range strings.Split(os.Args[2], ",") {
+	for endpoint := range strings.SplitSeq(os.Args[2], ",") {
 		addresses = append(addresses, resolver.Address{Addr: endpoint})
 	}
 	replicas := manual.NewBuilderWithScheme("replicas")
@@ -94,9 +94,7 @@ func main() {
 	}
 	for worker := range outstanding {
 		path := pathOf(worker)
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+		workers.Go(func() {
 			for n := 0; !stopRequested.Load() || calls.Load() < callsMin; n++ {
 				var err error
 				if n%2 == 0 {
@@ -111,7 +109,7 @@ func main() {
 					lock.Unlock()
 				}
 			}
-		}()
+		})
 	}
 	fmt.Println("calling")
 	workers.Wait()
