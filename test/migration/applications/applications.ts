@@ -41,7 +41,9 @@ export function buildCurator(): ClassPath {
 }
 
 function build(name: string, directory: string, jars: ClassPath): ClassPath {
-  return 'missing' in jars ? jars : compiledJava(name, [join(HERE, 'application.java'), join(directory, `${name}.java`)], jars.classPath);
+  const sources = [join(HERE, 'application.java'), join(directory, `${name}.java`)];
+  // The Kubernetes test runs an application on the JRE of Debian's ZooKeeper package.
+  return 'missing' in jars ? jars : compiledJava(name, sources, jars.classPath, ['--release', '17']);
 }
 
 /** Two Kafka brokers with a producer and a consumer, two SolrCloud nodes with a client, and a Curator program. */
