@@ -21,7 +21,7 @@ interface MeasuredClient {
 }
 
 const present = (): null => null;
-const missingJava = (): string | null => (spawnSync('javac', ['-version']).status === 0 ? null : 'apt-get install default-jdk-headless');
+const missingJava = (): string | null => (spawnSync('javac', ['-version']).status === 0 ? null : 'install JDK 25');
 
 /** The client libraries to measure against each target. */
 const CLIENTS: Readonly<Record<'grove' | 'zookeeper', readonly MeasuredClient[]>> = {

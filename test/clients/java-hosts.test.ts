@@ -1,6 +1,6 @@
 /** Runs the Java client in a Spring Boot application and on virtual threads. */
-import { execFile, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect } from '@grove/client';
@@ -15,13 +15,13 @@ import { installJavaLibrary, javaLibrary } from './java-library';
 jest.setTimeout(300_000);
 
 const PROGRAMS = join(repositoryRoot, 'test', 'clients', 'java');
-const SYSTEM_JDKS = '/usr/lib/jvm';
+/** The starter requires Spring Boot 4, so an application on this version declares the client as a bean. */
+const BOOT_VERSION = '<version>3.5.16</version>';
 const WAIT_MS = 120_000;
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
 const library = javaLibrary();
 const classPath = 'classPath' in library ? library.classPath : '';
-const newJava = javaWithVirtualThreads();
 let cluster: GroveCluster;
 
 beforeAll(async () => {
@@ -29,26 +29,16 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-/** Returns the `java` command of a JDK 21 or later. `java21` is preferred, because `synchronized` no longer pins a thread in JDK 24. */
-function javaWithVirtualThreads(): string | undefined {
-  const installed = existsSync(SYSTEM_JDKS) ? readdirSync(SYSTEM_JDKS).map((name) => join(SYSTEM_JDKS, name, 'bin', 'java')) : [];
-  return ['java21', 'java', ...installed].find((java) => {
-    const { status, stdout } = spawnSync(java, ['--list-modules'], { encoding: 'utf8' });
-    return status === 0 && Number(/^jdk\.compiler@(\d+)/m.exec(stdout)?.[1]) >= 21;
-  });
-}
-
 /** Builds the application in `directory`, with the POM of the guide's Spring example. Returns the path of its executable jar. */
 function buildSpringApplication(directory: string): string {
   const { repository, version } = installJavaLibrary(join(directory, 'repository'));
-  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml');
-  const [, bootVersion = ''] = /spring-boot-dependencies<\/artifactId>\s*(<version>.*<\/version>)/.exec(applicationPom) ?? [];
+  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml').replace(/(?<=spring-boot-dependencies<\/artifactId>\s*)<version>.*/, BOOT_VERSION);
   const dependency = `<dependency><groupId>grovekeeper</groupId><artifactId>grove-client</artifactId><version>${version}</version></dependency>`;
-  const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${bootVersion}
+  const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${BOOT_VERSION}
     <executions><execution><goals><goal>repackage</goal></goals></execution></executions></plugin>`;
   const project = join(directory, 'application');
   cpSync(join(PROGRAMS, 'spring-boot'), join(project, 'src', 'main', 'java', 'example'), { recursive: true });
-  const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace("<!-- the guide's plugin -->", plugin);
+  const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace("<!-- further plugins -->", plugin);
   writeFileSync(join(project, 'pom.xml'), pom);
   const args = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repository}`, '-Dmaven.test.skip', 'package'];
   const failure = runBuildCommand('mvn', args, project, { MAVEN_OPTS: QUICK_JVM.join(' ') });
@@ -88,12 +78,12 @@ function buildSpringApplication(directory: string): string {
   },
 );
 
-('classPath' in library && newJava !== undefined ? test : test.skip)(
-  'virtual threads wait for locks and watches without occupying their carrier thread, and can be interrupted (needs JDK 21 and Maven)',
+('classPath' in library ? test : test.skip)(
+  'virtual threads wait for locks and watches without occupying their carrier thread, and can be interrupted (needs a JDK and Maven)',
   async () => {
     const oneCarrier = ['parallelism', 'maxPoolSize'].map((name) => `-Djdk.virtualThreadScheduler.${name}=1`);
     const args = [...QUICK_JVM, ...oneCarrier, '-cp', classPath, join(PROGRAMS, 'VirtualThreads.java'), ...cluster.endpoints()];
-    const { stdout } = await promisify(execFile)(newJava ?? '', args, { timeout: WAIT_MS });
+    const { stdout } = await promisify(execFile)('java', args, { timeout: WAIT_MS });
     expect(stdout.trimEnd().split('\n')).toEqual([
       'fewer platform threads than waiters: true',
       'counter: 50',

@@ -22,7 +22,7 @@ const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-versio
 
 const quickstart = (language: string): string => guideBlock('java.md', 'Quickstart', language);
 const spring = (language: string): string => guideBlock('java.md', 'Spring Cloud ZooKeeper', language);
-const junit = (language: string, index = 0): string => guideBlock('java.md', 'Test with JUnit', language, index);
+const junit = (language: string): string => guideBlock('java.md', 'Test with JUnit', language);
 
 test("the client and the JUnit extension have Grove's version, in their POMs and in the guide", () => {
   const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
@@ -45,9 +45,7 @@ function writeBuild(directory: string): void {
     </project>`,
     // Spring resolves the machine's name at startup, which must not wait for DNS.
     hosts: `127.0.0.1 localhost ${hostname()}\n`,
-    'application/pom.xml': pom
-      .replace("<!-- the guide's dependencies -->", quickstart('xml') + spring('xml') + junit('xml'))
-      .replace("<!-- the guide's plugin -->", junit('xml', 1)),
+    'application/pom.xml': pom.replace("<!-- the guide's dependencies -->", quickstart('xml') + spring('xml') + junit('xml')),
     // Port 2181 may belong to another server, so the application must fail if it ignores the test's connect string.
     'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
     'application/src/main/java/example/Reports.java': spring('java'),

@@ -84,6 +84,11 @@ const OUTPUT = 'held: true\nNONODE\n';
     );
   });
 
+  test('causes no JVM warning about sun.misc.Unsafe or native access', async () => {
+    const args = [...QUICK_JVM, '-cp', `target/classes:${jars}`, 'example.Main', secure.endpoint(1), files.file('ca')];
+    expect((await promisify(execFile)('java', args, { cwd: project })).stderr).not.toContain('WARNING');
+  });
+
   test('names a missing dependency', async () => {
     await expect(run('java', '-cp', `target/classes:${library.jar}`, 'example.Main', plain.endpoint(1))).rejects.toThrow(
       'add org.slf4j:slf4j-api',

@@ -21,7 +21,7 @@ export function installedZooKeeper(): ClassPath {
   const [jar = ''] = INSTALLED_CLASS_PATH.split(':');
   if (!jar.includes('*') && !existsSync(jar))
     return { missing: `${jar} not found: run apt-get install zookeeper, or set GROVE_BENCH_ZOOKEEPER_JAR` };
-  return javaRuns() ? { classPath: INSTALLED_CLASS_PATH } : { missing: 'java not found on PATH: run apt-get install default-jre-headless' };
+  return javaRuns() ? { classPath: INSTALLED_CLASS_PATH } : { missing: 'java not found on PATH: install JDK 25' };
 }
 
 /** Returns the class path of Curator and the ZooKeeper release that Grove emulates. Maven downloads them once into `.grove/`. */
@@ -41,7 +41,7 @@ export function newestZooKeeper(): ClassPath {
 
 /** Downloads the dependencies of a POM, including transitive ones, and returns their class path. */
 export function fetchedJars(name: string, pom: string): ClassPath {
-  if (!javaRuns()) return { missing: 'java not found on PATH: run apt-get install default-jdk-headless' };
+  if (!javaRuns()) return { missing: 'java not found on PATH: install JDK 25' };
   const version = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 12);
   const directory = join(repositoryRoot, '.grove', `${name}-${version}`);
   const complete = join(directory, 'complete');
@@ -53,7 +53,7 @@ export function fetchedJars(name: string, pom: string): ClassPath {
   const done = spawnSync('mvn', args, { encoding: 'utf8', timeout: FETCH_MS });
   if (done.status !== 0) {
     const [word = ''] = `${done.error?.message ?? ''}${done.stdout ?? ''}${done.stderr ?? ''}`.trim().split('\n');
-    return { missing: `mvn (apt-get install maven) failed to download the dependencies of ${pom}: ${word}` };
+    return { missing: `mvn failed to download the dependencies of ${pom}: ${word}` };
   }
   writeFileSync(complete, '');
   return found;

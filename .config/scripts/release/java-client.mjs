@@ -25,7 +25,7 @@ export async function packJavaClient(output, modified) {
   report('packing the Java libraries');
   const options = ['--batch-mode', '--quiet', '--file', 'packages/java', '-Dmaven.test.skip'];
   const timestamp = `-Dproject.build.outputTimestamp=${modified.getTime() / 1000}`;
-  const list = ['org.apache.maven.plugins:maven-dependency-plugin:3.8.1:list', '-DincludeScope=runtime', `-DoutputFile=${dependencyList}`];
+  const list = ['org.apache.maven.plugins:maven-dependency-plugin:3.11.0:list', '-DincludeScope=runtime', `-DoutputFile=${dependencyList}`];
   const goals = [...list, 'package', 'source:jar-no-fork'];
   // Maven reports errors on standard output.
   await run('mvn', [...options, timestamp, ...goals], { env: { TZ: 'UTC', LC_ALL: 'C.UTF-8' }, showOutput: true });

@@ -13,7 +13,7 @@ import { checkVersions } from './versions.mjs';
 const usage = `Usage: npm run release [-- --tag TAG]
 
 Builds the current commit's npm packages, Python wheel, Go module, Java client, Linux archives and Helm chart in
-dist/release, with an SBOM and SHA256SUMS. Publishes nothing. Requires git, tar, Go, Maven, JDK 17 or newer, and
+dist/release, with an SBOM and SHA256SUMS. Publishes nothing. Requires git, tar, Go, Maven, JDK 25 or newer, and
 Python 3.15 or newer with venv.
 
   --tag TAG  fail unless TAG is "v" followed by the version, and points to the current commit`;

@@ -10,8 +10,8 @@
   <description>The Java client of Grove: znodes, watches, locks, leader election and service discovery over gRPC.</description>
 
   <properties>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The directory that contains grove/v1/*.proto. -->
     <grove.proto>${project.basedir}/../../../proto</grove.proto>
   </properties>
@@ -67,9 +67,9 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${grove.proto}</sourceDirectory>
           </sourceDirectories>
@@ -77,13 +77,13 @@
             <include>grove/v1/coordination.proto</include>
             <include>grove/v1/recipe.proto</include>
           </includes>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.version}</version>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>
@@ -196,7 +196,7 @@
       <plugin>
         <groupId>org.moditect</groupId>
         <artifactId>moditect-maven-plugin</artifactId>
-        <version>1.2.2.Final</version>
+        <version>1.3.0.Final</version>
         <executions>
           <execution>
             <phase>package</phase>

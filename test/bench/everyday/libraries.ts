@@ -26,7 +26,7 @@ const PROGRAMS: Readonly<Record<string, () => Found>> = {
     const jars = newestZooKeeper();
     if ('missing' in jars) return jars;
     if (spawnSync('javac', ['-version']).status !== 0)
-      return { missing: 'javac was not found in PATH: run apt-get install default-jdk-headless' };
+      return { missing: 'javac was not found in PATH: install JDK 25' };
     return { command: ['java', '-cp', jars.classPath, join(repositoryRoot, 'test', 'bench', 'everyday', 'EverydayClient.java')] };
   },
 };

@@ -100,7 +100,7 @@ function interopJava(): Prepared {
   const pom = join(HERE, 'java', 'pom.xml');
   const fetch = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', '-DincludeScope=runtime'];
   const kept = cachedBuild('grpc-java-interop', [pom], (directory) => runBuildCommand('mvn', [...fetch, `-DoutputDirectory=${directory}`]));
-  if ('missing' in kept) return { missing: `${kept.missing} (apt-get install maven)` };
+  if ('missing' in kept) return kept;
   const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.directory, '*'), 'io.grpc.testing.integration.TestServiceClient'];
   // Only the Java client can send a gzip-compressed request.
   const all = [...cases, 'client_compressed_unary_noprobe'];

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <!-- The parent only selects Java 17 and Grove's code checks. Your application does not need it. -->
+  <!-- The parent only selects Java 25 and Grove's code checks. Your application does not need it. -->
   <parent>
     <groupId>grovekeeper</groupId>
     <artifactId>grove-java</artifactId>
@@ -22,7 +22,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>

@@ -19,7 +19,7 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.13.2</version>
+      <version>2.15.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -33,7 +33,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <configuration>
           <!-- Within one build, Maven also lists the libraries that the client's jar bundles. -->
           <includeGroupIds>grovekeeper,org.slf4j,com.google.code.gson</includeGroupIds>

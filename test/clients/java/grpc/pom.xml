@@ -6,10 +6,9 @@
   <version>1</version>
 
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <grpc.version>1.79.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The compiler must not be newer than the protobuf-java that grpc-protobuf depends on. -->
     <protoc.version>3.25.8</protoc.version>
     <!-- The directory that contains grove/v1/*.proto. -->
@@ -43,7 +42,7 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.12.1</version>
+      <version>2.15.0</version>
     </dependency>
   </dependencies>
 
@@ -60,9 +59,9 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protoc.version}</protocVersion>
+          <protoc>${protoc.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${grove.proto}</sourceDirectory>
           </sourceDirectories>
@@ -70,13 +69,13 @@
             <include>grove/v1/coordination.proto</include>
             <include>grove/v1/recipe.proto</include>
           </includes>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.version}</version>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

@@ -68,9 +68,9 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         int level = readLevel(core, deadline);
         if (level < FEATURE_LEVEL_MIN) {
             String detail =
-                    "the cluster is at feature level %d, but this client requires level %d; upgrade the replicas,"
-                            + " and run `grove member raise`";
-            throw GroveException.of(Code.UNIMPLEMENTED, "", detail.formatted(Math.max(1, level), FEATURE_LEVEL_MIN));
+                    "the cluster is at feature level " + Math.max(1, level) + ", but this client requires level "
+                            + FEATURE_LEVEL_MIN + "; upgrade the replicas, and run `grove member raise`";
+            throw GroveException.of(Code.UNIMPLEMENTED, "", detail);
         }
     }
 

@@ -18,7 +18,7 @@ public final class LeaderObserver implements AutoCloseable {
                 znodes,
                 RecipeServiceGrpc.getFollowHoldersMethod(),
                 ByteString.EMPTY,
-                (unused, heartbeatMs) -> FollowHoldersRequest.newBuilder()
+                (_, heartbeatMs) -> FollowHoldersRequest.newBuilder()
                         .setPath(znodes.absolute(path))
                         .setLimit(1)
                         .setHeartbeatIntervalMs(heartbeatMs)

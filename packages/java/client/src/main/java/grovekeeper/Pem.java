@@ -71,14 +71,10 @@ final class Pem {
         if (key instanceof RSAKey own && publicKey instanceof RSAKey other) {
             return own.getModulus().equals(other.getModulus());
         }
-        // Java 17 cannot verify the EdDSA signature of an empty message.
-        byte[] message = {0};
         var signature = Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm());
         signature.initSign(key);
-        signature.update(message);
         byte[] signed = signature.sign();
         signature.initVerify(publicKey);
-        signature.update(message);
         return signature.verify(signed);
     }
 

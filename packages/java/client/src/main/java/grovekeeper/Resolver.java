@@ -91,7 +91,7 @@ final class Resolver {
         }
     }
 
-    /** This file replaces DNS in the JVM. Java 17 distinguishes case in it, so no other spelling would be found. */
+    /** This file replaces DNS in the JVM, which distinguishes case in it, so no other spelling would be found. */
     private static InetAddress[] findInFile(String host, Path file) throws IOException {
         List<InetAddress> found = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {

@@ -39,7 +39,7 @@ final class GroveCommand {
                 search(program, program.contains("/") ? Stream.of(workingDirectory) : path.stream())
                         .orElseThrow(() -> new IllegalStateException(
                                 "the grove command \"" + program + "\" is not an executable file; correct " + source)));
-        return command;
+        return List.copyOf(command);
     }
 
     private static Optional<String> search(String program, Stream<Path> directories) {

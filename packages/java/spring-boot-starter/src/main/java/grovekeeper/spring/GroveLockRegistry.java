@@ -17,9 +17,9 @@ import org.springframework.util.Assert;
 
 /** Spring Integration's locks, in Grove. The registry remembers only held locks, so it has no cache to expire or evict. */
 public final class GroveLockRegistry implements LockRegistry<GroveLockRegistry.KeyLock> {
-    private record Owner(Thread thread, String path) {}
+    record Owner(Thread thread, String path) {}
 
-    private record Hold(Lock lock, int count) {}
+    record Hold(Lock lock, int count) {}
 
     private interface Attempt {
         Optional<Lock> acquire() throws InterruptedException;

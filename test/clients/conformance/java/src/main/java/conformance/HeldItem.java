@@ -43,7 +43,7 @@ final class HeldItem implements AutoCloseable {
                 throw new Handles.Busy();
             }
         } catch (ExecutionException | InterruptedException | RuntimeException e) {
-            if (e != rejection) {
+            if (!e.equals(rejection)) {
                 taken.completeExceptionally(e);
                 ended.completeExceptionally(e);
             }
