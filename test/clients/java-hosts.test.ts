@@ -32,13 +32,16 @@ afterAll(() => cluster.close());
 /** Builds the application in `directory`, with the POM of the guide's Spring example. Returns the path of its executable jar. */
 function buildSpringApplication(directory: string): string {
   const { repository, version } = installJavaLibrary(join(directory, 'repository'));
-  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml').replace(/(?<=spring-boot-dependencies<\/artifactId>\s*)<version>.*/, BOOT_VERSION);
+  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml').replace(
+    /(?<=spring-boot-dependencies<\/artifactId>\s*)<version>.*/,
+    BOOT_VERSION,
+  );
   const dependency = `<dependency><groupId>grovekeeper</groupId><artifactId>grove-client</artifactId><version>${version}</version></dependency>`;
   const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${BOOT_VERSION}
     <executions><execution><goals><goal>repackage</goal></goals></execution></executions></plugin>`;
   const project = join(directory, 'application');
   cpSync(join(PROGRAMS, 'spring-boot'), join(project, 'src', 'main', 'java', 'example'), { recursive: true });
-  const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace("<!-- further plugins -->", plugin);
+  const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace('<!-- further plugins -->', plugin);
   writeFileSync(join(project, 'pom.xml'), pom);
   const args = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repository}`, '-Dmaven.test.skip', 'package'];
   const failure = runBuildCommand('mvn', args, project, { MAVEN_OPTS: QUICK_JVM.join(' ') });

@@ -25,8 +25,7 @@ const PROGRAMS: Readonly<Record<string, () => Found>> = {
   [JAVA]: () => {
     const jars = newestZooKeeper();
     if ('missing' in jars) return jars;
-    if (spawnSync('javac', ['-version']).status !== 0)
-      return { missing: 'javac was not found in PATH: install JDK 25' };
+    if (spawnSync('javac', ['-version']).status !== 0) return { missing: 'javac was not found in PATH: install JDK 25' };
     return { command: ['java', '-cp', jars.classPath, join(repositoryRoot, 'test', 'bench', 'everyday', 'EverydayClient.java')] };
   },
 };

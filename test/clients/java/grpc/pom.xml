@@ -10,7 +10,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <grpc.version>1.86.0</grpc.version>
     <!-- The compiler must not be newer than the protobuf-java that grpc-protobuf depends on. -->
-    <protoc.version>3.25.8</protoc.version>
+    <protoc.version>3.25.9</protoc.version>
     <!-- The directory that contains grove/v1/*.proto. -->
     <grove.proto>${project.basedir}/../../../../proto</grove.proto>
   </properties>
