@@ -15,8 +15,6 @@ import { installJavaLibrary, javaLibrary } from './java-library';
 jest.setTimeout(300_000);
 
 const PROGRAMS = join(repositoryRoot, 'test', 'clients', 'java');
-/** The starter requires Spring Boot 4, so an application on this version declares the client as a bean. */
-const BOOT_VERSION = '<version>3.5.16</version>';
 const WAIT_MS = 120_000;
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
@@ -32,12 +30,10 @@ afterAll(() => cluster.close());
 /** Builds the application in `directory`, with the POM of the guide's Spring example. Returns the path of its executable jar. */
 function buildSpringApplication(directory: string): string {
   const { repository, version } = installJavaLibrary(join(directory, 'repository'));
-  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml').replace(
-    /(?<=spring-boot-dependencies<\/artifactId>\s*)<version>.*/,
-    BOOT_VERSION,
-  );
+  const applicationPom = read(PROGRAMS, 'guide', 'pom.xml');
+  const [, bootVersion = ''] = /spring-boot-dependencies<\/artifactId>\s*(<version>.*<\/version>)/.exec(applicationPom) ?? [];
   const dependency = `<dependency><groupId>grovekeeper</groupId><artifactId>grove-client</artifactId><version>${version}</version></dependency>`;
-  const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${BOOT_VERSION}
+  const plugin = `<plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>${bootVersion}
     <executions><execution><goals><goal>repackage</goal></goals></execution></executions></plugin>`;
   const project = join(directory, 'application');
   cpSync(join(PROGRAMS, 'spring-boot'), join(project, 'src', 'main', 'java', 'example'), { recursive: true });
