@@ -14,6 +14,10 @@ runs:
       with:
         distribution: temurin
         java-version: 25
+    - uses: dtolnay/rust-toolchain@v1
+      with:
+        toolchain: "1.100"
+        components: rustfmt, clippy
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
