@@ -62,7 +62,7 @@ const checks = [
   {
     name: 'import rules (dependency-cruiser)',
     inputs: /^(packages|services|test)\/.*[.](tsx?|[cm]?js)$/,
-    command: node(tool('dependency-cruiser', 'bin/dependency-cruise.mjs'), '--config', '.config/dependency-cruiser.cjs'),
+    command: node(tool('dependency-cruiser', 'bin/dependency-cruiser.mjs'), '--config', '.config/dependency-cruiser.cjs'),
     paths: ['packages', 'services', 'test'],
   },
   { name: 'protocol style (buf lint)', inputs: /^proto\//, command: node(...bufArguments('lint', 'proto')) },

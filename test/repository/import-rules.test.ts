@@ -141,7 +141,7 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
     const { stdout } = spawnSync(
       process.execPath,
       [
-        join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs'),
+        join(root, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs'),
         ...['--config', join(root, '.config/dependency-cruiser.cjs')],
         ...['--output-type', 'json', 'packages', 'services'],
       ],
