@@ -23,6 +23,13 @@ jobs:
         with:
           go-version-file: packages/go/tools/go.mod
           cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: npm run release -- --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:

@@ -14,6 +14,9 @@ runs:
       with:
         distribution: temurin
         java-version: 25
+    - uses: stCarolas/setup-maven@v5
+      with:
+        maven-version: 3.10.3
     - uses: dtolnay/rust-toolchain@v1
       with:
         toolchain: "1.100"
