@@ -211,7 +211,7 @@ module.exports = {
         pathNot: [
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/(src|dist)/(client/(acl|path-characters|znode-path)|encoding/text-file)\\.',
+          '^packages/wire/(src|dist)/(client/(acl|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
           'node_modules/(preact|@codemirror|@lezer|@zip[.]js|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],
