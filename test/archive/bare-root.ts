@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
 export type Architecture = 'x64' | 'arm64';
 
-/** Where Debian's libc6-arm64-cross and libstdc++6-arm64-cross install their libraries. */
+/** Where Debian's packages for arm64 cross-compilation install their libraries. */
 const ARM64_LIBRARIES = '/usr/aarch64-linux-gnu/lib';
 const NAMESPACES = ['--user', '--map-root-user', '--mount'];
 
@@ -25,7 +25,7 @@ export function canRun(architecture: Architecture): boolean {
 }
 
 /**
- * A root file system with only `sh`, `readlink`, the C and C++ libraries, and an archive. The archive is unpacked into a read-only
+ * A root file system with only `sh`, `readlink`, the libraries that Node.js needs, and an archive. The archive is unpacked into a read-only
  * directory with a space in its name, and /usr/bin has symbolic links to its commands.
  */
 export class BareRoot {
@@ -55,7 +55,10 @@ export class BareRoot {
   }
 
   private copyLibrariesOf(program: string): void {
-    for (const library of execFileSync('ldd', [program], { encoding: 'utf8' }).match(/\/\S+(?= \(0x)/g) ?? []) this.copy(library, library);
+    for (const library of execFileSync('ldd', [program], { encoding: 'utf8' }).match(/\/\S+(?= \(0x)/g) ?? []) {
+      // Without ld.so.cache, the loader searches only the standard directories.
+      this.copy(library, /^(\/usr)?\/lib/.test(library) ? library : `/lib/${basename(library)}`);
+    }
   }
 
   private copy(from: string, to: string): void {
