@@ -36,6 +36,10 @@ export default tseslint.config(
       '@typescript-eslint/no-confusing-void-expression': 'off',
       // Input from files and peers is validated at run time, even if its type says that the check is redundant.
       '@typescript-eslint/no-unnecessary-condition': 'off',
+      // TypeScript narrows a variable to `never` if only a callback assigns it.
+      '@typescript-eslint/no-unsafe-never': 'off',
+      // Signatures state their types, even if these can be inferred.
+      '@typescript-eslint/no-unnecessary-type-annotations': 'off',
       // Empty functions are used as no-op implementations of interfaces.
       '@typescript-eslint/no-empty-function': 'off',
       // The methods of injected interfaces are closures that do not use `this`, so they can safely be passed around unbound.

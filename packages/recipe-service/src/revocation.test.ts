@@ -246,7 +246,7 @@ describe("in the caller's own session", () => {
     ann.disconnect();
     clock.run(1_500);
     const renewed = tokenFor(10_000);
-    expect(() => world.call(2, 'ReleaseItem', worker, renewed)).toThrow(expect.objectContaining({ code: ErrorCode.CONNECTIONLOSS }));
+    expect(world.answerOf(world.start(2, 'ReleaseItem', worker, renewed))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
     ann.caller = { identities: [], ...renewed.caller };
     ann.attach(2);
     clock.run(100);

@@ -27,7 +27,7 @@ const clean: Files = {
   token: `${signer.token({ sub: 'bo' })}\n`,
 };
 const rsa = issue(generateKeyPairSync('rsa', { modulusLength: 2048 }));
-const traditional = (key: string, type: 'pkcs1' | 'sec1'): string => createPrivateKey(key).export({ type, format: 'pem' }).toString();
+const traditional = (key: string, type: 'pkcs1' | 'sec1'): string => createPrivateKey(key).export({ type, format: 'pem' });
 const ED25519 = 'an Ed25519 key';
 const EC_PARAMETERS = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
 

@@ -8,10 +8,7 @@ const reused = sha256.create();
 
 /** Returns the SHA-256 hash of a session secret. The hasher is reused, because allocating one costs more than hashing a secret. */
 export function hashSessionSecret(secret: Uint8Array): Uint8Array {
-  return initial
-    ._cloneInto(reused as ReturnType<typeof initial.clone>)
-    .update(secret)
-    .digest();
+  return initial._cloneInto(reused).update(secret).digest();
 }
 
 export function newSessionSecret(random: Random): Uint8Array {

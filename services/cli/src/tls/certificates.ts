@@ -136,9 +136,9 @@ async function sign(key: string, content: Content & { readonly issuer: string | 
 
 function newKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: KEY_ALGORITHM.namedCurve });
-  return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return privateKey.export({ type: 'pkcs8', format: 'pem' });
 }
 
 function publicKeyOf(key: string): PublicKey {
-  return new PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString());
+  return new PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }));
 }

@@ -83,7 +83,7 @@ export function parseKeySet(bytes: Buffer): object[] {
   } catch {
     throw new Error('invalid JSON; expected a JSON Web Key Set: {"keys": [...]}');
   }
-  if (!Array.isArray(keys) || !keys.every((key): key is object => typeof key === 'object' && key !== null && 'kty' in key)) {
+  if (!Array.isArray(keys) || !keys.every((key: unknown): key is object => typeof key === 'object' && key !== null && 'kty' in key)) {
     throw new Error('not a JSON Web Key Set; expected {"keys": [{"kty": ...}]}');
   }
   if (keys.some((key) => 'd' in key || 'k' in key))

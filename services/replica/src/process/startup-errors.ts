@@ -1,12 +1,11 @@
 /** Translates failures of the operating system at startup into the setting to correct. RocksDB reports their causes only as text. */
 import { dirname, resolve } from 'node:path';
-import { isNativeError } from 'node:util/types';
 import type { Configuration } from '../configuration/configuration';
 import { writeRemedy } from '../configuration/file-errors';
 
 /** Puts the cause and the remedy before the message of an error that the operator can fix, and empties its stack trace. */
 export function explainStartupError(error: unknown, configuration: Configuration): Error {
-  if (!isNativeError(error)) return new Error(String(error));
+  if (!Error.isError(error)) return new Error(String(error));
   const remedy = listenRemedy(error.message, configuration) ?? diskRemedy(error, configuration);
   return remedy === null ? error : Object.assign(error, { message: `${remedy} (${error.message})`, stack: '' });
 }
