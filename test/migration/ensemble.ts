@@ -116,6 +116,8 @@ export class ZooKeeperEnsemble {
       ...['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto', '-Dfile.encoding=UTF-8'],
       ...(this.options.hasDefaults === true ? [] : ['-Dzookeeper.extendedTypesEnabled=true']),
       '-Dzookeeper.jmx.log4j.disable=true',
+      // Only Debian's own JDK finds the native library of Debian's Snappy.
+      '-Djava.library.path=/usr/lib/x86_64-linux-gnu/jni:/usr/lib/aarch64-linux-gnu/jni',
       ...(this.options.jvmOptions?.(member.id) ?? []),
       ...['-cp', this.options.classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', member.configFile],
     ];
