@@ -26,7 +26,7 @@ function monotonicMs() {
   return time[0] * 1e3 + time[1] / 1e6;
 }
 
-/** Even the real `performance.now` follows a fake `process.hrtime` in Node.js 20. */
+/** Even the real `performance.now` can follow a fake `process.hrtime`. */
 const originMs = monotonicMs() - main.process.uptime() * 1e3;
 const performance = { now: () => monotonicMs() - originMs };
 
