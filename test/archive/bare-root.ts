@@ -5,7 +5,7 @@ import { repositoryRoot } from '../cluster/repository';
 
 export type Architecture = 'x64' | 'arm64';
 
-/** Where Debian's packages for arm64 cross-compilation install their libraries. */
+/** The library directory of Debian's arm64 cross-compilation packages. */
 const ARM64_LIBRARIES = '/usr/aarch64-linux-gnu/lib';
 const NAMESPACES = ['--user', '--map-root-user', '--mount'];
 
