@@ -43,6 +43,7 @@ export function installed(names: readonly TargetName[], log: (line: string) => v
 export interface ClustersOptions {
   readonly targets: readonly TargetName[];
   readonly log: (line: string) => void;
+  readonly failed: (line: string) => void;
   readonly signal: AbortSignal;
   readonly start?: Omit<TargetOptions, 'directory'>;
 }
@@ -63,8 +64,10 @@ export async function withClusters<T>(options: ClustersOptions, work: (running: 
     if (running.length === 0) throw new Error('no target is installed');
     return await work(running);
   } finally {
-    await Promise.allSettled(running.map((target) => target.stop()));
+    const stops = await Promise.allSettled(running.map((target) => target.stop()));
     rmSync(directory, { recursive: true, force: true });
+    // A target fails to stop if a server has crashed, which makes the figures invalid.
+    for (const stop of stops) if (stop.status === 'rejected') options.failed(String(stop.reason));
   }
 }
 

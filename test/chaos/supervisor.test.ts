@@ -10,6 +10,8 @@ class FakeCluster {
 
   isRunning = (): boolean => this.state !== 'stopped';
   readLog = (): string => this.log;
+  allowExit = (): void => undefined;
+  unexpectedExit = (): null => null;
   pause = (): void => void (this.state = this.isRunning() ? 'paused' : 'stopped');
   resume = (): void => void (this.state = this.isRunning() ? 'running' : 'stopped');
 
@@ -25,7 +27,7 @@ class FakeCluster {
 
   exit(reason: string): void {
     this.state = 'stopped';
-    this.log += `{"message":"fatal: ${reason}"}\n`;
+    this.log += reason.startsWith('abort: ') ? `${reason}\n` : `{"message":"fatal: ${reason}"}\n`;
   }
 }
 
@@ -66,6 +68,7 @@ test.each([
   ['without a disk fault', false, 'disk failure', 1],
   ['because of a disk fault', true, 'disk failure', 0],
   ['with an exception during a disk fault', true, 'uncaught exception', 1],
+  ['with an abort of V8 during a disk fault', true, 'abort: Lazy deopt', 1],
 ])('restarts a replica that exits %s', (_, isAllowed, reason, reports) => {
   if (isAllowed) supervisor.allowExit([1]);
   const hasStopped = supervisor.watchStop(1);

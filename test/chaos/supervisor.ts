@@ -4,11 +4,13 @@ import { Holds } from './holds';
 const POLL_MS = 50;
 /** Delay before a replica that exited by itself is restarted. */
 const RESTART_DELAY_MS = 1_000;
-const LOG_END_LENGTH = 600;
 /** Fatal errors that indicate a bug, whatever happened to the disk. */
-const NEVER_EXPECTED = /uncaught exception|unhandled rejection|invariant violated|diverged/;
+const NEVER_EXPECTED = /^abort: |uncaught exception|unhandled rejection|invariant violated|diverged/;
 
-type Processes = Pick<GroveCluster, 'ids' | 'isRunning' | 'startReplica' | 'kill' | 'pause' | 'resume' | 'readLog'>;
+type Processes = Pick<
+  GroveCluster,
+  'ids' | 'isRunning' | 'startReplica' | 'kill' | 'pause' | 'resume' | 'readLog' | 'allowExit' | 'unexpectedExit'
+>;
 
 /**
  * Owns the replica processes, so that overlapping faults compose: a replica runs unless some fault keeps it down or paused. Like a process
@@ -47,7 +49,7 @@ export class Supervisor {
 
   /** Allows replicas to exit because of their disks or their removal, until the returned function is called. */
   allowExit(ids: readonly number[]): () => void {
-    for (const id of ids) this.mayExit.add(id);
+    for (const id of ids) this.permitExit(id);
     return this.allowances.acquire(ids);
   }
 
@@ -67,8 +69,9 @@ export class Supervisor {
     for (const [id, atMs] of this.restartAtMs) {
       if (this.down.has(id) || performance.now() < atMs) continue;
       this.restartAtMs.delete(id);
-      if (!this.allowances.has(id)) this.mayExit.delete(id);
+      this.mayExit.delete(id);
       this.cluster.startReplica(id);
+      if (this.allowances.has(id)) this.permitExit(id);
       if (this.paused.has(id)) this.cluster.pause(id);
     }
   }
@@ -79,9 +82,17 @@ export class Supervisor {
       this.noteStop(id, performance.now() + RESTART_DELAY_MS);
       const log = this.cluster.readLog(id);
       const lines = log.slice(log.lastIndexOf('"message":"starting"') + 1).trimEnd();
-      const fatal = /^.*fatal: .*$/m.exec(lines)?.[0] ?? `its log ends with: ${lines.slice(-LOG_END_LENGTH)}`;
-      if (!this.mayExit.has(id) || NEVER_EXPECTED.test(fatal)) this.report(`unexpected exit: replica ${id}: ${fatal}`);
+      const fatal = /^(.*fatal|abort): .*$/m.exec(lines)?.[0] ?? '';
+      if (!this.mayExit.has(id) || NEVER_EXPECTED.test(fatal))
+        this.report(`unexpected exit: ${this.cluster.unexpectedExit(id) ?? `replica ${id}: ${fatal}`}`);
+      // The round reports this exit as a violation, so closing the cluster need not.
+      this.cluster.allowExit(id);
     }
+  }
+
+  private permitExit(id: number): void {
+    this.mayExit.add(id);
+    this.cluster.allowExit(id);
   }
 
   private noteStop(id: number, restartAtMs: number): void {

@@ -3,6 +3,8 @@
  *
  * A test that fails or times out skips its own cleanup. Its clients would reconnect forever, and its servers would keep running, which
  * slows down the following files and keeps Jest from exiting. A file that passes is left alone, so that a leak in it is still reported.
+ *
+ * It also fails a file in which a replica of `startCluster` or `startReplica` exits by itself. `GroveCluster` checks its own replicas.
  */
 'use strict';
 
@@ -10,16 +12,34 @@ const { subscribe, unsubscribe } = require('node:diagnostics_channel');
 const TunedEnvironment = require('../../.config/jest/environment.cjs');
 
 const FAILURE_EVENTS = new Set(['test_fn_failure', 'hook_failure', 'error']);
+const REPORTED_CHARS_MAX = 4_000;
 
 module.exports = class extends TunedEnvironment {
   #hasFailed = false;
   #children = new Set();
   #intervals = new Set();
+  #exits = [];
 
   #onChild = ({ process: child }) => {
     this.#children.add(child);
     child.once('exit', () => this.#children.delete(child));
+    child.once('spawn', () => child.spawnargs.includes('--form') && this.#watchReplica(child));
   };
+
+  /** A replica that never becomes ready makes its start fail. */
+  #watchReplica(child) {
+    if (!child.connected) return;
+    let isReady = false;
+    const output = { stderr: '', stdout: '' };
+    child.on('message', (message) => (isReady ||= message === 'ready'));
+    for (const name of Object.keys(output))
+      child[name].on('data', (text) => output[name].length < REPORTED_CHARS_MAX && (output[name] += text));
+    child.once('close', (code, signal) => {
+      if (!isReady || child.killed) return;
+      const starts = Object.entries(output).map(([name, text]) => `Its ${name} starts with:\n${text.slice(0, REPORTED_CHARS_MAX)}`);
+      this.#exits.push(new Error([`a replica exited unexpectedly (${signal ?? `exit code ${code}`}).`, ...starts].join('\n')));
+    });
+  }
 
   async setup() {
     await super.setup();
@@ -33,8 +53,10 @@ module.exports = class extends TunedEnvironment {
     };
   }
 
-  handleTestEvent({ name }) {
+  handleTestEvent({ name, test }, state) {
     if (FAILURE_EVENTS.has(name)) this.#hasFailed = true;
+    if (name === 'test_fn_success' || name === 'test_fn_failure') test.errors.push(...this.#exits.splice(0));
+    if (name === 'run_finish') state.unhandledErrors.push(...this.#exits.splice(0));
   }
 
   async teardown() {

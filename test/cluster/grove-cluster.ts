@@ -88,6 +88,8 @@ interface Member {
 /** A cluster of replica processes on free loopback ports, with all data under one directory. Replicas are addressed by ID. */
 export class GroveCluster {
   private readonly closing = new AbortController();
+  /** Every process that was started, including those that a restart has replaced. */
+  private readonly started: ServerProcess[] = [];
 
   private constructor(
     readonly directory: string,
@@ -206,6 +208,23 @@ export class GroveCluster {
       },
       logFile: this.logFile(id),
     });
+    this.started.push(member.process);
+  }
+
+  /** Allows the replica's current process to exit by itself, also if it already has. Any other such exit makes `close` throw. */
+  allowExit(id: number): void {
+    this.process(id).expectExit();
+  }
+
+  /** Describes the exit of the replica's current process, with the start of its output. Null unless that exit was unexpected. */
+  unexpectedExit(id: number): string | null {
+    return this.process(id).unexpectedExit;
+  }
+
+  /** Waits until the replica has exited by itself. */
+  waitExit(id: number, timeoutMs = START_MS): Promise<ExitStatus> {
+    this.allowExit(id);
+    return until(`replica ${id} exits; log: ${this.logFile(id)}`, timeoutMs, () => this.process(id).exitStatus);
   }
 
   /** Kills a replica with SIGKILL. */
@@ -298,11 +317,16 @@ export class GroveCluster {
     return this.closing.signal;
   }
 
-  /** Stops all processes and removes the data unless `keepData` is set. */
-  async close({ keepData = false } = {}): Promise<void> {
+  /**
+   * Stops all processes and removes the data unless `keepData` is set. If a replica has exited unexpectedly, keeps the data and throws an
+   * error, whose cause is the failure that the caller passes as `cause`.
+   */
+  async close({ keepData = false, cause }: { readonly keepData?: boolean; readonly cause?: unknown } = {}): Promise<void> {
     if (this.closed.aborted) return;
     this.closing.abort();
     await this.killAll();
+    const exits = this.started.flatMap(({ unexpectedExit }) => unexpectedExit ?? []);
+    if (exits.length > 0) throw new Error(exits.join('\n\n'), { cause });
     if (keepData) process.stderr.write(`data and logs are kept in ${this.directory}\n`);
     else if (this.options.directory === undefined) rmSync(this.directory, { recursive: true, force: true });
   }

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { unregisterProcess, registerProcess } from './reaper';
 
 export interface ExitStatus {
@@ -18,14 +18,26 @@ export interface ServerCommand {
   readonly logFile: string;
 }
 
+const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGKILL', 'SIGTERM', 'SIGINT'];
+/** The log records of a healthy replica, which would hide the cause of an exit. */
+const ROUTINE_LINE = /^\{"level":"(debug|info|warn)"/;
+const FIRST_LINES = 3;
+const REPORTED_LINES_MAX = 30;
+const LINE_CHARS_MAX = 500;
+
 /** A server under test, running as a child process. Signals are sent only to its pid. */
 export class ServerProcess {
   readonly ended: Promise<ExitStatus>;
   private readonly child: ChildProcess;
   private end: ExitStatus | null = null;
+  /** The offset in the log file at which the output of this process begins. */
+  private readonly logStart: number;
+  private isExitExpected = false;
+  private isEndRequested = false;
 
   constructor(private readonly command: ServerCommand) {
     const log = openSync(command.logFile, 'a');
+    this.logStart = fstatSync(log).size;
     this.child = spawn(command.file, command.args, {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...command.env },
@@ -58,7 +70,29 @@ export class ServerProcess {
   }
 
   signal(signal: NodeJS.Signals): void {
-    if (this.end === null && this.child.pid !== undefined) this.child.kill(signal);
+    if (this.end !== null || this.child.pid === undefined) return;
+    this.isEndRequested ||= ENDING_SIGNALS.includes(signal);
+    this.child.kill(signal);
+  }
+
+  /** Declares that the process may exit, or has exited, without a signal from `signal` or `stop`. */
+  expectExit(): void {
+    this.isExitExpected = true;
+  }
+
+  /**
+   * Describes the exit with the start of the output, unless the process is running or its exit was requested or expected. A crash during a
+   * graceful shutdown was not requested.
+   */
+  get unexpectedExit(): string | null {
+    const { end } = this;
+    if (end === null || this.isExitExpected) return null;
+    if (this.isEndRequested && (end.signal === null || ENDING_SIGNALS.includes(end.signal))) return null;
+    const { name, logFile } = this.command;
+    const lines = readFileSync(logFile).subarray(this.logStart).toString().trimEnd().split('\n');
+    const start = lines.filter((line, at) => at < FIRST_LINES || !ROUTINE_LINE.test(line)).slice(0, REPORTED_LINES_MAX);
+    const heading = `${name} exited unexpectedly (${end.signal ?? `exit code ${end.code}`}); its output in ${logFile} starts with:`;
+    return [heading, ...start.map((line) => line.slice(0, LINE_CHARS_MAX))].join('\n');
   }
 
   /** Sends a signal and waits for the process to exit. If the process is still running after `graceMs`, kills it and throws. */

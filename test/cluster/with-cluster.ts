@@ -17,7 +17,7 @@ export async function withCluster(options: GroveClusterOptions, body: (cluster: 
     await cluster.waitReady();
     await body(cluster);
   } catch (error) {
-    await cluster.close({ keepData: true });
+    await cluster.close({ keepData: true, cause: error });
     throw error;
   }
   await cluster.close();

@@ -37,8 +37,7 @@ describe('pods that are replaced while DNS returns their previous addresses', ()
   }, TEST_MS);
 
   afterAll(async () => {
-    await set.stop();
-    await api.stop();
+    await set.stop().finally(() => api.stop());
     if (!hasFailed) rmSync(directory, { recursive: true, force: true });
   });
 

@@ -25,8 +25,8 @@ const READY_WITHIN_MS = 30_000;
  */
 export class FakeStatefulSet {
   readonly running = new Map<number, ServerProcess>();
-  /** Containers that failed, with the pod's ordinal. */
-  readonly crashes: { readonly ordinal: number; readonly end: ExitStatus }[] = [];
+  /** Describes each container that has failed. */
+  readonly crashes: string[] = [];
   private readonly pods = podsOf(statefulSet, PODS_MAX).map(insecure);
   /** How often each pod has been given a new IP address. */
   private readonly moves = new Map<number, number>();
@@ -90,8 +90,9 @@ export class FakeStatefulSet {
     const replica = this.spawn(ordinal, [], this.api.environment);
     this.running.set(ordinal, replica);
     void replica.ended.then((end) => {
+      const crash = end.code === 0 ? null : replica.unexpectedExit;
+      if (crash !== null) this.crashes.push(crash);
       if (this.ending.has(replica)) return;
-      if (end.code !== 0) this.crashes.push({ ordinal, end });
       // Restart the container, as the kubelet does.
       if (this.running.get(ordinal) === replica) this.start(ordinal);
     });
@@ -130,11 +131,7 @@ export class FakeStatefulSet {
 
   waitReady(ordinal: number): Promise<boolean> {
     return until(`${this.pod(ordinal).hostname} is ready`, READY_WITHIN_MS, async () => {
-      const [crash] = this.crashes;
-      if (crash !== undefined) {
-        const log = this.running.get(crash.ordinal)?.logTail() ?? '';
-        throw new FatalProbeError(`pod ${crash.ordinal} exited: ${JSON.stringify(crash.end)}\n${log}`);
-      }
+      this.checkCrashes();
       return this.isReady(ordinal);
     });
   }
@@ -148,7 +145,13 @@ export class FakeStatefulSet {
     return existsSync(file) ? readFileSync(file, 'utf8') : '';
   }
 
+  /** Kills all pods. Throws if a container has failed. */
   async stop(): Promise<void> {
     await Promise.all([...this.running.keys()].map((ordinal) => this.end(ordinal, 'SIGKILL')));
+    this.checkCrashes();
+  }
+
+  private checkCrashes(): void {
+    if (this.crashes.length > 0) throw new FatalProbeError(this.crashes.join('\n\n'));
   }
 }

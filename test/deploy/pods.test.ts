@@ -21,8 +21,7 @@ describe('three replicas with the environment from the manifests', () => {
   }, 60_000);
 
   afterAll(async () => {
-    await set.stop();
-    await api.stop();
+    await set.stop().finally(() => api.stop());
     if (passed) rmSync(directory, { recursive: true, force: true });
   });
 

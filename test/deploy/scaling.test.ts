@@ -35,8 +35,7 @@ describe('kubectl scale', () => {
   });
 
   afterAll(async () => {
-    await set.stop();
-    await api.stop();
+    await set.stop().finally(() => api.stop());
     if (passed === 6) rmSync(directory, { recursive: true, force: true });
   });
 

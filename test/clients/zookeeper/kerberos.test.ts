@@ -225,6 +225,7 @@ function replaceKeytab(id: number, source: string): void {
     expect(await cluster.stopReplica(SHORT_NAMES)).toEqual({ code: 0, signal: null });
     replaceKeytab(SHORT_NAMES, realm.keytab('web.keytab', 'HTTP/web'));
     cluster.startReplica(SHORT_NAMES);
+    cluster.allowExit(SHORT_NAMES);
     await expect(cluster.waitReady([SHORT_NAMES])).rejects.toThrow(`has no key for zookeeper/127.0.0.1, only for HTTP/web@${REALM}`);
   });
 });

@@ -14,7 +14,10 @@ else {
     (role) =>
       withCluster({ name: `kazoo-read-only-${role}`, zooKeeper: true }, async (cluster) => {
         const survivor = await cluster[role]();
-        const pids = [1, 2, 3].filter((id) => id !== survivor).map((id) => String(cluster.pid(id)));
+        // The script kills these replicas.
+        const victims = cluster.ids.filter((id) => id !== survivor);
+        for (const id of victims) cluster.allowExit(id);
+        const pids = victims.map((id) => String(cluster.pid(id)));
         const args = [join(HERE, 'kazoo_read_only.py'), cluster.zooKeeperEndpoints()[survivor - 1] ?? '', ...pids];
         const ended = await runProgram({ file: kazoo.python, args });
         expect(ended).toMatchObject({ code: 0, output: expect.stringContaining('read-only after') as unknown });

@@ -94,6 +94,7 @@ async function crashDuringRaise(cluster: GroveCluster): Promise<void> {
   const file = join(cluster.directory, CRASH_FILE);
   writeFileSync(file, '');
   cluster.startAll();
+  for (const id of cluster.ids) cluster.allowExit(id);
   await until('a replica dies', REAPED_MS, () => cluster.ids.some((id) => !cluster.isRunning(id)));
   await cluster.killAll();
   rmSync(file);

@@ -163,7 +163,7 @@ describe('encrypted continuous backup to a directory', () => {
     const flags = { 'backup-url': url, 'backup-recipients': mistyped };
     const refusing = await GroveCluster.make({ name: 'continuous-key', replicas: 1, flags });
     refusing.startAll();
-    await until('the replica exits', 30_000, () => !refusing.isRunning(1));
+    await refusing.waitExit(1, 30_000);
     expect(refusing.readLog(1)).toContain('key 1 of --backup-recipients is not a valid age public key');
     await refusing.close();
   });

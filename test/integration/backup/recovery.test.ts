@@ -130,7 +130,7 @@ describe('permanent loss of two of three replicas', () => {
     cluster.startReplica(1);
     cluster.startReplica(3);
     for (const id of [1, 3]) {
-      await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      await cluster.waitExit(id, 15_000);
       expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
       rmSync(cluster.dataDirectory(id), { recursive: true });
       renameSync(`${cluster.dataDirectory(id)}.new`, cluster.dataDirectory(id));
@@ -226,14 +226,14 @@ describe('a second recovery from the same backup', () => {
     await recoverFirst();
     for (const id of [2, 3]) cluster.startReplica(id);
     for (const id of [2, 3]) {
-      await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      await cluster.waitExit(id, 15_000);
       expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
     }
     // They must not form a quorum of their own while the recovered replica is down.
     await cluster.stopReplica(1);
     for (const id of [2, 3]) cluster.startReplica(id);
     for (const id of [2, 3]) {
-      await until(`replica ${id} refuses to start`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      await cluster.waitExit(id, 15_000);
       expect(cluster.readLog(id)).toContain('If that recovery was a mistake');
     }
     cluster.startReplica(1);

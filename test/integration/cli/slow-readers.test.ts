@@ -55,7 +55,7 @@ describe('a replica whose log is not read keeps serving, and exits', () => {
       await client.create('/served', '');
       await client.close();
       process.kill(cluster.pid(1), signal);
-      await until('the replica exits', SOON_MS, () => !cluster.isRunning(1));
+      await cluster.waitExit(1, SOON_MS);
       expect(await cluster.stopReplica(1)).toEqual({ code, signal: null });
     }),
   );

@@ -96,7 +96,7 @@ onLinux(
       await until('connections are accepted again', 20_000, () => readsByJson(cluster, 1));
 
       for (const pid of childrenOf(cluster.pid(1)).slice(1)) process.kill(pid, 'SIGKILL');
-      await until('the replica exits', 20_000, () => !cluster.isRunning(1));
+      await cluster.waitExit(1, 20_000);
       expect(cluster.readLog(1)).toContain('set --client-workers 0 to run without workers');
     });
   },

@@ -3,7 +3,6 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
-import { until } from '../../cluster/until';
 
 test('a first start that fails on its client port stores nothing, so the next start bootstraps a complete cluster', async () => {
   const cluster = await GroveCluster.make({ name: 'failed-start', replicas: 1 });
@@ -12,7 +11,7 @@ test('a first start that fails on its client port stores nothing, so the next st
   try {
     await once(occupant, 'listening');
     cluster.startReplica(1);
-    await until('the replica has exited', 30_000, () => !cluster.isRunning(1));
+    await cluster.waitExit(1, 30_000);
     expect(cluster.readLog(1)).toContain('(--client-port) is in use');
     expect(readdirSync(cluster.dataDirectory(1))).toEqual([]);
     await new Promise((closed) => occupant.close(closed));

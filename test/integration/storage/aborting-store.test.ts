@@ -40,7 +40,7 @@ async function flushAndKill(cluster: GroveCluster, id: number): Promise<void> {
 
 async function startAndWaitForExit(cluster: GroveCluster, id: number): Promise<void> {
   cluster.startReplica(id);
-  await until(`replica ${id} exits`, WAIT_MS, () => !cluster.isRunning(id));
+  await cluster.waitExit(id, WAIT_MS);
 }
 
 const setAside = (cluster: GroveCluster, id: number): string[] =>

@@ -33,7 +33,7 @@ async function expectExitAndRecovery(
 ): Promise<void> {
   const rocksDbLog = join(cluster.dataDirectory(id), 'log', 'LOG');
   await until('RocksDB fails', FAILS_MS, () => readFileSync(rocksDbLog, 'utf8').includes('Waiting after background'));
-  await until('the process exits', EXIT_DEADLINE_MS, () => !cluster.isRunning(id));
+  await cluster.waitExit(id, EXIT_DEADLINE_MS);
 
   // If the small write buffers fill up before the replica notices the failure, a write blocks forever, and the watchdog ends the exit.
   expect([

@@ -37,7 +37,7 @@ test('S61: replicas started from copies of live data directories log the cause a
       for (const id of [1, 2]) copy.startReplica(id);
       await writes('/during');
       for (const id of [1, 2]) {
-        await until(`the copy of replica ${id} exits`, WAIT_MS, () => !copy.isRunning(id));
+        await copy.waitExit(id, WAIT_MS);
         expect(readFileSync(copy.logFile(id), 'utf8')).toContain(`this data directory is a copy: replica ${id} is already running`);
       }
       await writes('/after');
@@ -53,7 +53,7 @@ test('S61: replicas started from copies of live data directories log the cause a
         readFileSync(other.logFile(stopped), 'utf8').includes('grove member move'),
       );
       cluster.startReplica(stopped);
-      await until('the copy exits', WAIT_MS, () => !other.isRunning(stopped));
+      await other.waitExit(stopped, WAIT_MS);
       await cluster.waitReady();
       await writes('/again');
     } finally {
@@ -80,7 +80,7 @@ test('S61: a voter restored from an older copy of its data directory detects the
     rmSync(cluster.dataDirectory(voter), { recursive: true });
     cpSync(backup, cluster.dataDirectory(voter), { recursive: true });
     cluster.startReplica(voter);
-    await until('the replica exits', WAIT_MS, () => !cluster.isRunning(voter));
+    await cluster.waitExit(voter, WAIT_MS);
     expect(readFileSync(cluster.logFile(voter), 'utf8')).toContain(
       `this data directory is older than the state that replica ${voter} acknowledged to replica`,
     );

@@ -66,6 +66,7 @@ async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: numb
   const { commitIndex } = await cluster.status(other);
   for (let start = 1; ; start++) {
     cluster.startReplica(id);
+    cluster.allowExit(id);
     const outcome = await until(`replica ${id} is ready or has exited`, READY_MS, async () => {
       if (!cluster.isRunning(id)) return 'ended';
       const ready = (await fetch(cluster.httpUrl(id, '/readyz'))).ok;

@@ -9,7 +9,7 @@ import { withCluster } from '../../cluster/with-cluster';
 const WAIT_MS = 30_000;
 
 async function expectExit(cluster: GroveCluster, id: number): Promise<void> {
-  await until(`replica ${id} exits`, WAIT_MS, () => !cluster.isRunning(id));
+  await cluster.waitExit(id, WAIT_MS);
   expect(cluster.readLog(id)).toMatch(/was deleted or moved while the replica was running.*put them back.*restore a backup/);
 }
 

@@ -131,7 +131,7 @@ onThisMachine('disk failure (needs Linux and a C compiler)', () => {
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 100);
       const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'eio');
-      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
+      await cluster.waitExit(leader, 5_000);
       clearFault(files);
       const before = load.acknowledged.size;
       await until('writes continue', 10_000, () => load.acknowledged.size > before + 100);
@@ -153,7 +153,7 @@ onThisMachine('disk failure (needs Linux and a C compiler)', () => {
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 20);
       const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'eio');
-      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
+      await cluster.waitExit(leader, 5_000);
       clearFault(files);
       // Check that the error comes from the journal. The journal is the only file written with O_DSYNC, so only the journal reports a
       // failed write. RocksDB and the tail marker (the file that records the end of the log) would report a failed sync instead.

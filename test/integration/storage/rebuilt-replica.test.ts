@@ -50,7 +50,7 @@ test('P11 a diverged follower or leader exits and is rebuilt on restart without 
         const client = await connect({ endpoints: cluster.endpoints(others) });
         await injectDivergence(cluster, wrong);
         await write(client, `/${role}-`, WRITES, acknowledged);
-        await until('the diverged replica exits', NOTICED_MS, () => !cluster.isRunning(wrong));
+        await cluster.waitExit(wrong, NOTICED_MS);
         expect(readFileSync(cluster.logFile(wrong), 'utf8')).toContain('state diverged from the majority');
         // The other replicas keep serving, and none of them is reported as diverged.
         const next = await cluster.leader();
