@@ -5,6 +5,7 @@
 import { createRequire } from 'node:module';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
+import fastApi from './eslint-fast-api.mjs';
 import fileName from './eslint-file-name.mjs';
 
 const { purePackages, pureClientFiles, impureGlobals } = createRequire(import.meta.url)('./pure-code.cjs');
@@ -16,7 +17,7 @@ export default tseslint.config(
   { ignores: ['**/node_modules/**', '**/dist/**', '.grove/**', 'coverage/**', 'packages/wire/src/generated/**'] },
   {
     linterOptions: { reportUnusedDisableDirectives: 'error' },
-    plugins: { grove: { rules: { 'file-name': fileName } } },
+    plugins: { grove: { rules: { 'file-name': fileName, 'fast-api': fastApi } } },
     rules: { 'grove/file-name': 'error' },
   },
   js.configs.recommended,
@@ -76,6 +77,12 @@ export default tseslint.config(
         },
       ],
     },
+  },
+  {
+    // The packages of the client library, which runs in a process whose V8 flags Grove does not set.
+    files: ['packages/{client,recipes,lock-rules,local-cluster,http2,wire}/src/**/*.ts'],
+    ignores: ['**/*.test.ts', '**/testing/**'],
+    rules: { 'grove/fast-api': 'error' },
   },
   {
     // This package awaits only its connection, so the simulator controls the order of events by the order of its responses.

@@ -205,7 +205,8 @@ function lintRulesBrokenBy(texts: readonly { readonly path: string; readonly tex
   const script = `
     const { ESLint } = require('eslint');
     const tseslint = require('typescript-eslint');
-    const linter = new ESLint({ overrideConfigFile: '.config/eslint.config.mjs', overrideConfig: tseslint.configs.disableTypeChecked });
+    const withoutTypes = [tseslint.configs.disableTypeChecked, { rules: { 'grove/fast-api': 'off' } }];
+    const linter = new ESLint({ overrideConfigFile: '.config/eslint.config.mjs', overrideConfig: withoutTypes });
     const lint = async ({ path, text }) =>
       (await linter.lintText(text, { filePath: path })).flatMap((result) => result.messages.map((message) => message.ruleId ?? message.message));
     Promise.all(${JSON.stringify(texts)}.map(lint)).then((all) => console.log(JSON.stringify(all)));`;
@@ -223,4 +224,36 @@ describe('the lint rules', () => {
   it('allow the same code outside the deterministic core', () => {
     expect(broken.at(-1)).toEqual([]);
   });
+});
+
+it("the client library's lint rule reports exactly the calls that can abort the process", () => {
+  const unsafe = [
+    'bytes.copy(bytes)',
+    'bytes.write(text)',
+    'bytes.equals(bytes)',
+    'bytes.indexOf(0)',
+    'Buffer.compare(bytes, bytes)',
+    'Buffer.byteLength(text)',
+    'Buffer.from(text)',
+    "Buffer.from('text', 'latin1')",
+    'Buffer.from(either)',
+    'URL.canParse(text)',
+    'crc32(bytes)',
+  ];
+  const safe = [
+    'bytes.set(bytes)',
+    'text.indexOf(text)',
+    'Buffer.from(bytes)',
+    "Buffer.from(text, 'base64')",
+    'process.stdout.write(text)',
+  ];
+  const declarations = "import { crc32 } from 'node:zlib'; declare const bytes: Buffer, text: string, either: string | Buffer";
+  const lines = [declarations, ...unsafe, ...safe];
+  const script = `
+    new (require('eslint').ESLint)({ overrideConfigFile: '.config/eslint.config.mjs', ruleFilter: ({ ruleId }) => ruleId === 'grove/fast-api' })
+      .lintText(${JSON.stringify(lines.join(';\n'))}, { filePath: 'packages/http2/src/latin1.ts' })
+      .then(([{ messages }]) => console.log(JSON.stringify(messages.map(({ line }) => line))));`;
+  const env = { ...process.env, GROVE_LINT_TSCONFIG: 'packages/http2/tsconfig.json', TSESTREE_SINGLE_RUN: 'false' };
+  const reported = JSON.parse(execFileSync(process.execPath, ['-e', script], { cwd: root, env, encoding: 'utf8' })) as number[];
+  expect(reported.map((line) => lines[line - 1])).toEqual(unsafe);
 });

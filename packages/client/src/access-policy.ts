@@ -1,5 +1,15 @@
 import { createHash, randomBytes, scrypt } from 'node:crypto';
-import { ErrorCode, PASSWORD_COST, POLICY_ACL, POLICY_PATH, SASL_REALM, decodePolicy, encodePolicy, policyMistakes } from '@grove/wire';
+import {
+  ErrorCode,
+  PASSWORD_COST,
+  POLICY_ACL,
+  POLICY_PATH,
+  SASL_REALM,
+  decodePolicy,
+  encodePolicy,
+  encodeUtf8,
+  policyMistakes,
+} from '@grove/wire';
 import type { AccessPolicy, AccessUser } from '@grove/wire';
 import type { GroveClient } from './client';
 import { GroveError } from './session';
@@ -76,7 +86,7 @@ export async function changePolicy(client: GroveClient, change: (policy: AccessP
  * @throws {@link GroveError} BADARGUMENTS if the password is empty, longer than 512 bytes or, with `sasl`, not printable ASCII.
  */
 export async function newUser(name: string, password: string, { sasl = false } = {}): Promise<AccessUser> {
-  if (password === '' || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
+  if (password === '' || encodeUtf8(password).length > PASSWORD_BYTES_MAX) {
     throw new GroveError(ErrorCode.BADARGUMENTS, '', `the password must be 1 to ${PASSWORD_BYTES_MAX} bytes long`);
   }
   if (sasl && !/^[ -~]+$/.test(password)) {

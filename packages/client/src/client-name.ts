@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { basename, isAbsolute } from 'node:path';
-import { CLIENT_NAME_CHARS_MAX } from '@grove/wire';
+import { CLIENT_NAME_CHARS_MAX, encodeUtf8 } from '@grove/wire';
 
 /** These limits leave room for the process ID in a default name. */
 const HOST_CHARS_MAX = 64;
@@ -9,7 +9,7 @@ const PROGRAM_CHARS_MAX = 48;
 /** Returns the value of the `grove-client-name` header. Without a name, it is `HOST/PROGRAM[PID]`. */
 export function clientNameHeader(name?: string): string {
   const text = name || `${shorten(host(), HOST_CHARS_MAX)}/${shorten(program(), PROGRAM_CHARS_MAX)}[${process.pid}]`;
-  const bytes = Buffer.from(shorten(text, CLIENT_NAME_CHARS_MAX)).toString('latin1');
+  const bytes = String.fromCharCode(...encodeUtf8(shorten(text, CLIENT_NAME_CHARS_MAX)));
   return bytes.replace(/[^!-$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
 

@@ -19,6 +19,14 @@ type WithDefaults<Part> = Part extends unknown ? Omit<Part, Defaulted> & Partial
 export type MultiPartInput = WithDefaults<WithDataInput<MultiPart>>;
 
 const NO_DATA = Buffer.alloc(0);
+const encoder = new TextEncoder();
+
+/** Like `Buffer.from(text)`, which the library must not call (DESIGN.md, "Fast API calls"). `encoder.encode` would not use Buffer's pool. */
+function utf8Of(text: string): Buffer {
+  // A UTF-16 code unit takes at most three bytes.
+  const bytes = Buffer.allocUnsafe(3 * text.length);
+  return bytes.subarray(0, encoder.encodeInto(text, bytes).written);
+}
 
 function isBuffer(value: unknown): value is ArrayBufferLike {
   // Check the type tag, because `instanceof` would fail for a buffer from another JavaScript realm (such as a `vm` context).
@@ -37,7 +45,7 @@ function nameOf(value: unknown): string {
  * @internal
  */
 export function bytesOf(data: DataInput, label: string): Uint8Array {
-  if (typeof data === 'string') return Buffer.from(data, 'utf8');
+  if (typeof data === 'string') return utf8Of(data);
   if (data instanceof Uint8Array) return data;
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   if (isBuffer(data)) return new Uint8Array(data);

@@ -58,7 +58,7 @@ export function currentPems(options: TlsOptions, optionOf = (part: Part): string
       const bytes = kept ?? labeled(optionOf(part), () => readFileSync(path));
       pems[part] = withTrust(part, completePem(normalizePem(bytes, label), label));
     }
-    if (last !== undefined && files.every(({ part }) => pems[part]?.equals(last.pems[part] ?? Buffer.alloc(0)))) return last.pems;
+    if (last !== undefined && files.every(({ part }) => pems[part]?.toString() === last.pems[part]?.toString())) return last.pems;
     checkPems(pems, (part) => files.find((each) => each.part === part)?.label ?? part);
   } catch (error) {
     if (last === undefined) throw error;
@@ -87,18 +87,20 @@ function withTrust(part: Part, pem: Buffer): Buffer {
 
 /** Rejects a partly written file. OpenSSL would ignore the incomplete last block of a CA bundle. */
 function completePem(pem: Buffer, label: string): Buffer {
-  if (/-----END [^\n]+-----/.test(pem.toString('latin1', pem.lastIndexOf(PEM_START)))) return pem;
+  const text = pem.toString('latin1');
+  if (/-----END [^\n]+-----/.test(text.slice(text.lastIndexOf(PEM_START)))) return pem;
   throw new Error(`${label} is incomplete: its last PEM block has no "-----END" line`);
 }
 
 function checkPems(pems: Pems, labelOf: (part: Part) => string): void {
   const { ca, cert, key } = pems;
-  const isOnlyKey = (pem: Buffer): boolean => pem.includes('PRIVATE KEY-----') && !pem.includes('CERTIFICATE-----');
+  const has = (pem: Buffer, text: string): boolean => pem.toString('latin1').includes(text);
+  const isOnlyKey = (pem: Buffer): boolean => has(pem, 'PRIVATE KEY-----') && !has(pem, 'CERTIFICATE-----');
   if (ca !== undefined && isOnlyKey(ca)) throw new Error(`${labelOf('ca')} is a private key; use the CA's certificate`);
   if (cert === undefined || key === undefined) return;
   if (isOnlyKey(cert))
     throw new Error(`${labelOf('cert')} is not a certificate, but a private key; check whether the certificate and the key are swapped`);
-  if (!key.includes('PRIVATE KEY-----'))
+  if (!has(key, 'PRIVATE KEY-----'))
     throw new Error(`${labelOf('key')} is not an unencrypted private key; use the file that contains "BEGIN PRIVATE KEY"`);
   if (/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(key.toString('latin1')))
     throw new Error(

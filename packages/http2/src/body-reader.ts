@@ -26,7 +26,7 @@ export class BodyReader {
     } else if (!this.ensureCapacity(length)) {
       this.refuse('no room', length);
     } else {
-      part.copy(this.body, this.length);
+      this.body.set(part, this.length);
       this.length = length;
     }
   }
@@ -52,7 +52,7 @@ export class BodyReader {
     const bytes = Math.min(this.bytesMax, GROWTH_FACTOR * length);
     if (!this.budget.take(bytes - this.body.length)) return false;
     const larger = Buffer.allocUnsafeSlow(bytes);
-    this.body.copy(larger, 0, 0, this.length);
+    larger.set(this.body.subarray(0, this.length));
     this.body = larger;
     return true;
   }

@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { ResetStreams } from './reset-streams';
 import type { ByteCall, CallEvents } from './call';
-import { readDirectly } from './direct-reads';
 import {
   flag,
   FrameReader,
@@ -20,6 +19,7 @@ import { HeaderBlock } from './header-block';
 import { constantHeaders, HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
 import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
+import { latin1Bytes } from './latin1';
 import { noopEvents, OpenCall } from './open-call';
 import { Outbox } from './outbox';
 import { errorCode, ProtocolError, INVALID_PREFACE, type ErrorCode } from './protocol-error';
@@ -92,7 +92,7 @@ const RESETS_MAX = 10_000;
 const RESETS_PER_SECOND = 1_000;
 const PING_BYTES = 8;
 /** Payload of the PING that follows the first GOAWAY. Its ACK shows that the client has received the GOAWAY. */
-const DRAIN_PING = Buffer.from('farewell', 'latin1');
+const DRAIN_PING = 'farewell';
 /** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
 /** The minimum age of a connection at which `drainPaced` sends GOAWAY. */
@@ -102,8 +102,6 @@ const DRAIN_AGE_MS_MIN = 500;
  * and its data. Most socket reads contain only one frame, so they skip the check.
  */
 const STEPS_PER_CLOCK_CHECK = 8;
-/** A server switches to `readDirectly` after a read of this size, so that connections with little traffic do not pay for its state. */
-const BULK_READ_BYTES = 4 * 1024;
 const PRIORITY_BYTES = 5;
 const noBytes = Buffer.alloc(0);
 
@@ -131,7 +129,6 @@ export class Connection implements FrameEvents, Reader {
   /** The input that has been processed since the unsent output exceeded `UNSENT_BYTES_MAX`. */
   private backloggedInputBytes = 0;
   private isReadScheduled = false;
-  private isBulkReader = false;
   /**
    * True if a send window has grown during the current socket read. Data that was blocked by flow control is sent once at the end of the
    * read, instead of after every frame that grows a window.
@@ -227,7 +224,7 @@ export class Connection implements FrameEvents, Reader {
     if (this.isClosed || this.drainState !== 'no') return;
     this.drainState = 'announced';
     this.sendGoaway(errorCode.noError, WINDOW_BYTES_MAX);
-    this.outbox.push(smallFrame(frameType.ping, 0, 0, DRAIN_PING));
+    this.outbox.push(smallFrame(frameType.ping, 0, 0, latin1Bytes(DRAIN_PING)));
     this.drainTimer = setTimeout(() => this.onDrainAcknowledged(), DRAIN_PING_TIMEOUT_MS);
     this.drainTimer.unref();
   }
@@ -314,21 +311,11 @@ export class Connection implements FrameEvents, Reader {
   private take(chunk: Buffer): void {
     if (this.isClosed) return;
     this.keepalive.hasReceived = true;
-    if (chunk.length >= BULK_READ_BYTES && !this.isBulkReader && this.role === 'server' && this.socket.readableLength === 0) {
-      this.isBulkReader = true;
-      readDirectly(this.socket, () => this.destination());
-    }
     this.unread = this.unread === null ? chunk : Buffer.concat([this.unread, chunk]);
     const { turns } = this.options;
     if (turns === undefined) this.resumeReading();
     else if (turns.isFree && !this.isReadScheduled) turns.read(this);
     else this.scheduleRead();
-  }
-
-  /** Returns the memory in which the socket's next bytes belong, or null unless they continue both a DATA frame and a message. */
-  private destination(): Buffer | null {
-    const { dataLeft, dataStream } = this.reader;
-    return this.unread !== null || dataLeft <= 0 ? null : (this.calls.get(dataStream)?.destination(dataLeft) ?? null);
   }
 
   /** Processes buffered input until reading is paused or the time slice ends. */
@@ -407,10 +394,10 @@ export class Connection implements FrameEvents, Reader {
   }
 
   private takePreface(chunk: Buffer): Buffer {
-    const length = Math.min(chunk.length, this.prefaceLeft.length);
-    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0) throw new ProtocolError(errorCode.protocolError, INVALID_PREFACE);
-    this.prefaceLeft = this.prefaceLeft.subarray(length);
-    return chunk.subarray(length);
+    const received = chunk.subarray(0, this.prefaceLeft.length);
+    if (received.some((byte, at) => byte !== this.prefaceLeft[at])) throw new ProtocolError(errorCode.protocolError, INVALID_PREFACE);
+    this.prefaceLeft = this.prefaceLeft.subarray(received.length);
+    return chunk.subarray(received.length);
   }
 
   private settings(): Buffer {
@@ -645,7 +632,7 @@ export class Connection implements FrameEvents, Reader {
     if (payload.length !== PING_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'invalid PING frame length');
     if ((flags & flag.ack) !== 0) {
       this.keepalive.onPong();
-      if (payload.equals(DRAIN_PING)) this.onDrainAcknowledged();
+      if (payload.toString('latin1') === DRAIN_PING) this.onDrainAcknowledged();
       return;
     }
     this.keepalive.onPing();

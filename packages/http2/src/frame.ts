@@ -1,3 +1,4 @@
+import { latin1Bytes } from './latin1';
 import { errorCode, ProtocolError } from './protocol-error';
 
 /** Frame types (RFC 9113, section 6). */
@@ -28,7 +29,7 @@ export const setting = {
 
 export const FRAME_HEAD_BYTES = 9;
 /** The client connection preface, sent before the first frame. */
-export const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
+export const PREFACE = latin1Bytes('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 /** Default window and frame sizes, in effect until SETTINGS changes them. */
 export const INITIAL_WINDOW_BYTES = 65_535;
 export const INITIAL_FRAME_BYTES_MAX = 16_384;
@@ -86,8 +87,8 @@ export class FrameReader {
   /** True if `onDataHead` has already been called for the buffered frame. */
   private isHeadReported = false;
   /** Number of bytes remaining in the current DATA frame, or -1 if no DATA frame is being read. */
-  dataLeft = -1;
-  dataStream = 0;
+  private dataLeft = -1;
+  private dataStream = 0;
   private dataEnds = false;
 
   constructor(

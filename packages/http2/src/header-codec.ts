@@ -1,6 +1,7 @@
 import { indexOfField, indexOfName, staticTable, type HeaderField, type Headers } from './header-fields';
 import { headerListOf, TIMEOUT_FIELD } from './header-list';
 import { decodeHuffman } from './huffman';
+import { latin1Bytes } from './latin1';
 import { errorCode, ProtocolError } from './protocol-error';
 
 /**
@@ -53,8 +54,7 @@ export function encodeHeaders(fields: readonly HeaderField[]): Buffer {
 }
 
 function encodeString(text: string): Buffer {
-  const bytes = Buffer.from(text, 'latin1');
-  return Buffer.concat([encodeInteger(bytes.length, 7, 0), bytes]);
+  return Buffer.concat([encodeInteger(text.length, 7, 0), latin1Bytes(text)]);
 }
 
 /** Encodes a prefixed integer (RFC 7541, section 5.1). `above` holds the high bits of the first byte, which are not part of the prefix. */

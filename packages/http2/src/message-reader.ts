@@ -46,11 +46,6 @@ export class MessageReader {
     return this.message !== null || this.prefix !== null;
   }
 
-  /** Returns the memory for the next bytes of a partial message, at most `bytesMax`. `take` does not copy bytes that are already there. */
-  destination(bytesMax: number): Buffer | null {
-    return this.message?.subarray(this.filled, this.filled + bytesMax) ?? null;
-  }
-
   /** Discards any partial message and ignores further data. */
   drop(): void {
     if (this.message !== null) this.budget.release(this.message.length);
@@ -73,7 +68,7 @@ export class MessageReader {
     this.prefix ??= Buffer.allocUnsafe(MESSAGE_PREFIX_BYTES);
     const { prefix } = this;
     const end = Math.min(part.length, at + MESSAGE_PREFIX_BYTES - this.prefixBytes);
-    part.copy(prefix, this.prefixBytes, at, end);
+    prefix.set(part.subarray(at, end), this.prefixBytes);
     this.prefixBytes += end - at;
     if (this.prefixBytes < MESSAGE_PREFIX_BYTES) return end;
     this.prefix = null;
@@ -103,7 +98,7 @@ export class MessageReader {
     const end = Math.min(part.length, at + this.length - this.filled);
     const message = this.filled + end - at <= into.length ? into : this.grown(into, this.filled + end - at);
     if (message === null) return this.refuse('no room', this.length, part);
-    if (part.buffer !== message.buffer) part.copy(message, this.filled, at, end);
+    message.set(part.subarray(at, end), this.filled);
     this.filled += end - at;
     if (this.filled === this.length) {
       this.budget.release(message.length);
@@ -122,7 +117,7 @@ export class MessageReader {
     const length = Math.min(this.length, this.growthFactor * bytes);
     if (!this.budget.take(length - message.length)) return null;
     const larger = Buffer.allocUnsafeSlow(length);
-    message.copy(larger, 0, 0, this.filled);
+    larger.set(message.subarray(0, this.filled));
     this.message = larger;
     return larger;
   }

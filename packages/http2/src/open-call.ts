@@ -46,11 +46,6 @@ export class OpenCall implements ByteCall, MessageEvents {
     this.messages.take(part);
   }
 
-  /** See `MessageReader.destination`. */
-  destination(bytesMax: number): Buffer | null {
-    return this.messages instanceof MessageReader ? this.messages.destination(bytesMax) : null;
-  }
-
   /** Handles the peer's half-close. */
   takeEnd(): void {
     if (this.messages.isWithinMessage) {

@@ -1,6 +1,5 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { writeDirectly } from './direct-writes';
 
 /**
  * Buffers totaling up to this size are concatenated before they are written, because writing one buffer is faster than a vectored write.
@@ -27,8 +26,6 @@ export class Outbox {
   private written: (() => void)[] = [];
   private isScheduled = false;
   private isClosed = false;
-  /** The number of socket writes whose `written` callbacks have not run yet. */
-  private unconfirmed = 0;
 
   constructor(private readonly socket: Duplex) {}
 
@@ -63,7 +60,7 @@ export class Outbox {
     this.flush();
   };
 
-  /** Writes the output now, including what `produce` adds to it. The `written` callbacks may run before this returns. */
+  /** Writes the output now, including what `produce` adds to it. */
   flushUrgently(produce?: () => void): void {
     const { isScheduled } = this;
     this.isScheduled = true;
@@ -72,19 +69,7 @@ export class Outbox {
     } finally {
       this.isScheduled = isScheduled;
     }
-    if (this.pieces.length > 1 && this.bytes <= POOLED_BYTES_MAX) this.pieces = [Buffer.concat(this.pieces, this.bytes)];
-    const { pieces, written } = this;
-    const piece = pieces[0];
-    if (piece === undefined || pieces.length > 1 || this.unconfirmed > 0 || this.isClosed) return this.flush();
-    const count = writeDirectly(this.socket, piece);
-    this.bytes -= count;
-    if (this.bytes > 0) {
-      if (count > 0) pieces[0] = piece.subarray(count);
-      return this.flush();
-    }
-    this.pieces = [];
-    this.written = [];
-    for (const callback of written) callback();
+    this.flush();
   }
 
   flush(): void {
@@ -93,7 +78,7 @@ export class Outbox {
     this.pieces = [];
     this.written = [];
     this.bytes = 0;
-    const done = written.length === 0 ? undefined : this.whenDone(written);
+    const done = written.length === 0 ? undefined : () => written.forEach((callback) => callback());
     if (pieces.length > 1 && bytes > POOLED_BYTES_MAX && bytes <= JOINED_BYTES_MAX && socket instanceof Socket) {
       writeJoined(socket, pieces, done);
       return;
@@ -105,14 +90,6 @@ export class Outbox {
     socket.cork();
     pieces.forEach((piece, i) => socket.write(piece, i === pieces.length - 1 ? done : undefined));
     socket.uncork();
-  }
-
-  private whenDone(written: readonly (() => void)[]): () => void {
-    this.unconfirmed += 1;
-    return () => {
-      this.unconfirmed -= 1;
-      for (const callback of written) callback();
-    };
   }
 }
 

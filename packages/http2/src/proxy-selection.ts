@@ -11,9 +11,10 @@ export function proxyFor(url: URL, environment: Environment): URL | null {
   const exclusions = variable(environment, 'NO_PROXY').toLowerCase();
   if (proxy === '' || exclusions.split(/[\s,]+/).some((entry) => matches(url, entry))) return null;
   const text = proxy.includes('://') ? proxy : `http://${proxy}`;
+  const parsed = /^https?:/i.test(text) ? URL.parse(text) : null;
   // The value may contain a password, so the error message does not include the value.
-  if (!/^https?:/i.test(text) || !URL.canParse(text)) throw new Error(`${name} is not an HTTP proxy URL; set it to http://HOST:PORT`);
-  return new URL(text);
+  if (parsed === null) throw new Error(`${name} is not an HTTP proxy URL; set it to http://HOST:PORT`);
+  return parsed;
 }
 
 /** Reads an environment variable by its lowercase or uppercase name. The lowercase name takes precedence, as in curl. */

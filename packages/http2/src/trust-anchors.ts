@@ -1,3 +1,5 @@
+import { latin1Bytes } from './latin1';
+
 /** DER encoding of the OpenSSL trust settings that mark a certificate as trusted for serverAuth and clientAuth. */
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
@@ -13,5 +15,5 @@ export function trustAnchors(bundle: Buffer): Buffer {
         .match(/.{1,64}/g) ?? [];
     return ['-----BEGIN TRUSTED CERTIFICATE-----', ...lines, '-----END TRUSTED CERTIFICATE-----'].join('\n');
   });
-  return Buffer.from(marked, 'latin1');
+  return latin1Bytes(marked);
 }
