@@ -2,7 +2,6 @@ import type { EngineObserver, SlowRequest } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
 import { byOperationField, rpcNameOf } from '@grove/wire';
 import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestProtocol } from './process/request-counts';
-import { countLogged } from './process/buffer-gc-trigger';
 
 function countsByField(protocol: RequestProtocol): readonly OperationCounts[] {
   return byOperationField(({ type }) => countsOf(protocol, rpcNameOf(type)), countsOf(protocol, UNKNOWN_OPERATION));
@@ -31,13 +30,11 @@ export function engineObserver(metrics: Metrics, onSlow: (request: SlowRequest) 
     },
     applied: (entries, durationMs) => {
       metrics.appliedEntriesTotal.inc(entries);
-      countLogged(0, entries);
       metrics.applySeconds.observeMany(durationMs / 1_000, 1);
     },
     fsync: (durationMs, bytes) => {
       metrics.fsyncSeconds.observeMany(durationMs / 1_000, 1);
       metrics.logWrittenBytesTotal.inc(bytes);
-      countLogged(bytes, 0);
     },
     leaderChanged: (isTransfer) => {
       metrics.leaderChangesTotal.inc();

@@ -56,8 +56,6 @@ export interface ReplicaDeps {
   exit(code: number): void;
   /** Called whenever the replica becomes ready. */
   onReady?(): void;
-  /** Called after an import from ZooKeeper may have begun or ended. */
-  onImporting?(isImporting: boolean): void;
 }
 
 /** The ports that a replica has bound, including those of its features. */
@@ -233,7 +231,6 @@ export class Replica {
     const unguarded = this.deps.createEngine(options, ports);
     const engine = withFatalExceptions(unguarded, (error) => this.fatal('uncaught exception', error));
     this.engine = engine;
-    engine.onImportPhaseChanged(() => this.deps.onImporting?.(engine.importPhase === 'importing'));
     peers.attach(engine);
     await new Promise<void>((resolve, reject) => {
       unguarded.start((error) => (error === null ? resolve() : reject(error)));

@@ -15,7 +15,6 @@ import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
 import { explainStartupError } from './process/startup-errors';
 import { STOP_SIGNALS, stopRequestHandler } from './process/stop-signals';
-import { inlineMore, setImporting } from './process/v8-settings';
 import { version } from './version';
 
 /**
@@ -74,11 +73,7 @@ export function runReplica(
   // Attach an empty handler so that Node.js does not report an unhandled rejection. `replica.start` awaits this promise later and handles
   // the error.
   stores.catch(() => undefined);
-  const replica = new Replica(
-    configuration,
-    { ...deps, openStores: () => stores, exit: exitNow, onReady, onImporting: setImporting },
-    logger,
-  );
+  const replica = new Replica(configuration, { ...deps, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
   replica.start().catch((error: unknown) => fail('failed to start the replica', explainStartupError(error, configuration)));
@@ -87,7 +82,6 @@ export function runReplica(
 }
 
 function onReady(): void {
-  inlineMore();
   // A supervisor with an IPC channel (packages/local-cluster) waits for this message.
   if (process.connected) process.send?.('ready');
 }

@@ -3,12 +3,9 @@ import { Engine } from '@grove/engine';
 import { openStores } from './disk/stores';
 import { createFeatures, prepareProcess } from './features';
 import { BackgroundThreads } from './process/background-threads';
-import { startBufferGcTrigger } from './process/buffer-gc-trigger';
 import { startIdleMemory } from './process/idle-memory';
-import { setUpV8 } from './process/v8-settings';
 import { runReplica } from './replica-process';
 
-setUpV8();
-startIdleMemory(startBufferGcTrigger().collect);
+startIdleMemory();
 new BackgroundThreads().watch();
 runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports), createFeatures }, prepareProcess);

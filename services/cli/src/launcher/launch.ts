@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { CodeCache, cacheFileFor } from './code-cache';
 import { lazyModule } from './lazy-module';
 
@@ -10,6 +11,8 @@ const nodeRequire = createRequire(__filename);
 
 /** Runs the bundled CLI, whose chunks are in this file's directory. It replaces Node.js's module loader in order to use a code cache. */
 export function launch(): void {
+  // V8 aborts the process if a garbage collection within a fast API call invalidates the calling code.
+  setFlagsFromString('--no-turbo-fast-api-calls');
   const cache = new CodeCache(cacheFileFor(__dirname, process.env), __dirname);
   const chunks = new Map<string, { exports: unknown }>();
 

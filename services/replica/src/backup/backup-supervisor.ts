@@ -3,6 +3,7 @@ import type { BackupFeedApi } from '@grove/engine';
 import type { BackupMetrics, Logger } from '@grove/telemetry';
 import type { BackupSettings } from '../configuration/backup-settings';
 import { SupervisedChild } from '../process/supervised-child';
+import { NO_FAST_API_CALLS } from '../process/v8-flags';
 import { version } from '../version';
 import { FeedSource, within } from './feed-source';
 import { LogRetainer, RETAINER_POLL_MS } from './log-retainer';
@@ -123,7 +124,7 @@ export class BackupSupervisor {
     };
     try {
       const child = new SupervisedChild<ShipperCommand>(this.program, [], {
-        execArgv: [`--max-old-space-size=${HEAP_MEGABYTES}`, '--max-semi-space-size=2', '--no-warnings'],
+        execArgv: [NO_FAST_API_CALLS, `--max-old-space-size=${HEAP_MEGABYTES}`, '--max-semi-space-size=2', '--no-warnings'],
       });
       child.logStderr(this.logger, 'the backup process');
       void child.ended.then(onEnded);

@@ -2,7 +2,6 @@ import { clientDrainedBytes, type ClientSink, type EngineApi, type SessionStream
 import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
-import { countStream } from '../process/v8-settings';
 import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import { noopHandler, type Call, type CallHandler, type Method } from './grpc-call';
@@ -43,7 +42,6 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call, unwritten, this);
     this.metrics.sessionStreams.inc();
-    countStream(1);
     this.stream = engine.openStream(this, call.caller);
   }
 
@@ -115,7 +113,6 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.clearTimer();
     this.backlog.release();
     this.metrics.sessionStreams.dec();
-    countStream(-1);
     this.closed();
   }
 

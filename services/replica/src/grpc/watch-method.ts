@@ -2,7 +2,6 @@ import type { EngineApi, WatchSink } from '@grove/engine';
 import { decodeWatchRequest, ErrorCode, GrpcStatus, WatchEventTypeNumber, type WatchRequest } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
-import { countStream } from '../process/v8-settings';
 import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import { singleRequest, type Call, type CallFailure, type Method } from './grpc-call';
@@ -46,7 +45,6 @@ class WatchStream implements WatchSink {
     this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call);
     metrics.watchStreams.inc();
-    countStream(1);
     this.watch = engine.openWatch(
       {
         path: request.path,
@@ -90,7 +88,6 @@ class WatchStream implements WatchSink {
   onClose(): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.metrics.watchStreams.dec();
-    countStream(-1);
     this.closed();
     if (this.ended) return;
     this.ended = true;

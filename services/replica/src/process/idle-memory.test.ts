@@ -7,7 +7,6 @@ const BUSY = { cpuMs: 500, activeMs: 500, pageFaults: 1_000 };
 
 function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, hasAllocator = true } = {}) {
   const calls: string[] = [];
-  const busyChanges: boolean[] = [];
   const heap = { bytes: heapBytes };
   const total = { cpuMs: 0, activeMs: 0, pageFaults: 10_000 };
   const memory = new IdleMemory({
@@ -18,8 +17,6 @@ function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, h
       total.cpuMs += 100;
       total.activeMs += 100;
     },
-    setHeapGrowth: (activity) => calls.push(`${activity} heap`),
-    onBusy: (isBusy) => busyChanges.push(isBusy),
     usage: () => ({ ...total }),
     heapBytes: () => heap.bytes,
     residentBytes,
@@ -32,7 +29,7 @@ function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, h
     }
     return calls.splice(0);
   };
-  return { pass, heap, busyChanges };
+  return { pass, heap };
 }
 
 test('releases nothing under load, and once after ten quiet seconds', () => {
@@ -44,35 +41,20 @@ test('releases nothing under load, and once after ten quiet seconds', () => {
   expect(pass(1, BUSY)).toEqual(['busy']);
 });
 
-test('reports the start and the end of load at once, so that only load is compiled early', () => {
-  const { pass, busyChanges } = setUp();
-  pass(2);
-  pass(3, BUSY);
-  pass(1);
-  expect(busyChanges).toEqual([true, false]);
-});
-
 test.each([
   ['background threads', { ...QUIET, cpuMs: 500 }],
   ['waiting for a core', { ...QUIET, activeMs: 500 }],
 ])('does not mistake %s for load', (_, each) => {
-  expect(setUp().pass(10, each)).toEqual(['idle', 'idle heap', 'collect', 'trim']);
+  expect(setUp().pass(10, each)).toEqual(['idle', 'collect', 'trim']);
 });
 
-test('leaves the garbage of a light load to V8, because a forced collection would pause its clients', () => {
+test('under a light load, collects again only after the heap has grown', () => {
   const { pass, heap } = setUp();
   pass(10);
-  heap.bytes += 8 * MIB;
-  expect(new Set(pass(3_600, GROWING))).toEqual(new Set(['trim']));
-});
-
-test('lets the heap grow again under load, and collects afterwards only if it has grown', () => {
-  const { pass, heap } = setUp();
-  pass(10);
-  expect(pass(2, BUSY)).toEqual(['busy', 'busy heap']);
-  expect(pass(60, GROWING)).not.toContain('collect');
   heap.bytes += 3 * MIB;
-  expect(pass(1, GROWING)).toEqual(['idle heap', 'collect', 'trim']);
+  expect(new Set(pass(3_600, GROWING))).toEqual(new Set(['trim']));
+  heap.bytes += MIB;
+  expect(pass(2, GROWING)).toEqual(['collect', 'trim', 'trim']);
 });
 
 test.each([
@@ -93,7 +75,7 @@ test.each([
   ['does not collect a large heap', { heapBytes: 100 * MIB }, ['idle', 'trim']],
   ['does not pause a large process', { residentBytes: () => 2_000 * MIB }, []],
   ['survives without file descriptors', { residentBytes: outOfDescriptors }, []],
-  ['only collects without glibc', { hasAllocator: false }, ['idle heap', 'collect']],
+  ['only collects without glibc', { hasAllocator: false }, ['collect']],
 ])('%s', (_, options, calls) => {
   expect(setUp(options).pass(10)).toEqual(calls);
 });

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { openAllocator, type Activity, type Allocator } from './allocator';
 import { runEvery } from './poll-timer';
-import { setHeapGrowth, setOptimizingEarly } from './v8-settings';
 
 const MIB = 1024 * 1024;
 /** A second is busy if the event loop works for longer than this. */
@@ -17,8 +17,8 @@ const PAGE_FAULTS_MIN = 128;
  */
 const COLLECTION_GAP_SECONDS = 20;
 const COLLECTION_GAP_SECONDS_MAX = 600;
-/** Growth of the old generation that is worth a major collection. */
-const GARBAGE_BYTES_MIN = 2 * MIB;
+/** Growth of the old generation that is worth a major collection. A light load causes that much in about two minutes. */
+const GARBAGE_BYTES_MIN = 4 * MIB;
 /** Collecting and trimming block the event loop in proportion to these sizes, so a larger process skips them. */
 const HEAP_BYTES_MAX = 32 * MIB;
 const RESIDENT_BYTES_MAX = 256 * MIB;
@@ -35,9 +35,6 @@ export interface IdleMemoryDeps {
   readonly allocator: Allocator | null;
   /** Runs a major garbage collection. */
   collect(): void;
-  setHeapGrowth(activity: Activity): void;
-  /** Called when a busy second follows one that was not busy, and the reverse. */
-  onBusy(isBusy: boolean): void;
   usage(): Usage;
   /** Returns the used size of V8's old generation. */
   heapBytes(): number;
@@ -48,14 +45,11 @@ export interface IdleMemoryDeps {
 /** Returns unused memory to the kernel while the process is idle. See DESIGN.md, "Idle memory". */
 export class IdleMemory {
   private activity: Activity | null = null;
-  private isBusy = false;
   private quietSeconds = 0;
   private usage: Usage;
   /** The number of page faults at the last release. */
   private releasedFaults = 0;
   private collectedBytes = 0;
-  /** True from a forced collection until the next busy second. V8's own collections, which are incremental, keep the heap small. */
-  private isHeapTight = false;
   private secondsUntilCollection = 0;
 
   constructor(private readonly deps: IdleMemoryDeps) {
@@ -69,19 +63,17 @@ export class IdleMemory {
     const workMs = Math.min(usage.cpuMs - this.usage.cpuMs, usage.activeMs - this.usage.activeMs);
     this.usage = usage;
     this.secondsUntilCollection = Math.max(0, this.secondsUntilCollection - 1);
-    if (workMs > BUSY_MS !== this.isBusy) this.deps.onBusy((this.isBusy = !this.isBusy));
-    this.quietSeconds = this.isBusy ? 0 : this.quietSeconds + 1;
-    if (this.isBusy) {
+    const isBusy = workMs > BUSY_MS;
+    this.quietSeconds = isBusy ? 0 : this.quietSeconds + 1;
+    if (isBusy) {
       this.become('busy');
-      if (this.isHeapTight) this.deps.setHeapGrowth('busy');
-      this.isHeapTight = false;
       this.secondsUntilCollection = Math.min(COLLECTION_GAP_SECONDS_MAX, this.secondsUntilCollection + COLLECTION_GAP_SECONDS);
     }
     if (this.quietSeconds < IDLE_SECONDS || usage.pageFaults - this.releasedFaults < PAGE_FAULTS_MIN) return;
     this.releasedFaults = usage.pageFaults;
     if (!this.isSmall()) return;
     this.become('idle');
-    if (this.secondsUntilCollection === 0 && !this.isHeapTight) this.collectGarbage();
+    if (this.secondsUntilCollection === 0) this.collectGarbage();
     this.deps.allocator?.trim();
     // Releasing memory is not load.
     this.usage = this.deps.usage();
@@ -104,19 +96,16 @@ export class IdleMemory {
     const bytes = this.deps.heapBytes();
     this.collectedBytes = Math.min(this.collectedBytes, bytes);
     if (bytes > HEAP_BYTES_MAX || bytes - this.collectedBytes < GARBAGE_BYTES_MIN) return;
-    this.deps.setHeapGrowth('idle');
     this.deps.collect();
-    this.isHeapTight = true;
     this.collectedBytes = this.deps.heapBytes();
   }
 }
 
-export function startIdleMemory(collect: () => void): void {
+export function startIdleMemory(): void {
   const memory = new IdleMemory({
     allocator: openAllocator(process.env),
-    collect,
-    setHeapGrowth,
-    onBusy: setOptimizingEarly,
+    // Only a context that is created after `--expose-gc` was set has this function.
+    collect: runInNewContext('gc') as () => void,
     usage: () => {
       const { userCPUTime, systemCPUTime, minorPageFault } = process.resourceUsage();
       return {

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { Socket } from 'node:net';
-import { BufferGcTrigger } from './buffer-gc-trigger';
 import { OpenFiles, logConnectionCap } from './open-files';
 
 test.each([
@@ -26,12 +25,4 @@ test('client connections leave file descriptors for peers and storage', async ()
   expect(files.admit('peer', new Socket())).toBe(true);
   await Promise.all(admitted.map((socket) => once(socket.destroy(), 'close')));
   expect(files.admit('client', new Socket())).toBe(true);
-});
-
-test('the buffer memory check tolerates EMFILE', () => {
-  const watch = new BufferGcTrigger(1, jest.fn(), () => {
-    throw new Error('EMFILE');
-  });
-  watch.stop();
-  expect(() => watch.poll()).not.toThrow();
 });

@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type { Caller, ClientSink, SessionStream } from '@grove/engine';
 import type { ConnectionRefusal } from '@grove/telemetry';
 import { isMigrating } from '@grove/wire';
-import { countStream } from '../process/v8-settings';
 import { ConnectionInput } from './connection-input';
 import { ConnectionOutput } from './connection-output';
 import type { ConnectionServices } from './connection-services';
@@ -47,7 +46,6 @@ export class ZooKeeperConnection implements ClientSink {
     this.replies = new ReplyWriter(this, this.output.writer);
     this.destroyAfter(host.startMs);
     socket.on('data', (piece: Buffer) => this.input.onData(piece));
-    countStream(1);
     socket.once('close', () => this.onSocketClosed());
   }
 
@@ -145,7 +143,6 @@ export class ZooKeeperConnection implements ClientSink {
     this.detach();
     this.stop();
     this.output.backlog.release();
-    countStream(-1);
     this.host.closed(this);
   }
 
