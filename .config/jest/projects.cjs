@@ -61,6 +61,7 @@ const long = [
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
   'integration/server/container-memory',
+  'integration/server/saturating-load',
   'integration/cli/diagnosis',
   'integration/storage/full-cluster',
   'integration/replication/leader-killed-20',
