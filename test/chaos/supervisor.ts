@@ -4,6 +4,7 @@ import { Holds } from './holds';
 const POLL_MS = 50;
 /** Delay before a replica that exited by itself is restarted. */
 const RESTART_DELAY_MS = 1_000;
+const LOG_END_LENGTH = 600;
 /** Fatal errors that indicate a bug, whatever happened to the disk. */
 const NEVER_EXPECTED = /^abort: |uncaught exception|unhandled rejection|invariant violated|diverged/;
 
@@ -82,7 +83,7 @@ export class Supervisor {
       this.noteStop(id, performance.now() + RESTART_DELAY_MS);
       const log = this.cluster.readLog(id);
       const lines = log.slice(log.lastIndexOf('"message":"starting"') + 1).trimEnd();
-      const fatal = /^(.*fatal|abort): .*$/m.exec(lines)?.[0] ?? '';
+      const fatal = /^(.*fatal|abort): .*$/m.exec(lines)?.[0] ?? `its log ends with: ${lines.slice(-LOG_END_LENGTH)}`;
       if (!this.mayExit.has(id) || NEVER_EXPECTED.test(fatal))
         this.report(`unexpected exit: ${this.cluster.unexpectedExit(id) ?? `replica ${id}: ${fatal}`}`);
       // The round reports this exit as a violation, so closing the cluster need not.

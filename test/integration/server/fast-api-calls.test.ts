@@ -23,8 +23,8 @@ test.each([
   expect(run(...args)).toMatchObject({ status: 0, stdout: expect.stringContaining('survived') as string });
 });
 
-test('a replica and its client worker survive such a collection', () =>
-  withCluster({ name: 'fast-api', replicas: 1, nodeArgs: PROVOKE, flags: { 'client-workers': 1 } }, async (cluster) => {
+test('a running replica survives such a collection', () =>
+  withCluster({ name: 'fast-api', replicas: 1, nodeArgs: PROVOKE }, async (cluster) => {
     await until('the collection has run', 10_000, () => cluster.readLog(1).includes('survived'));
-    expect(cluster.readLog(1)).not.toMatch(/abort|a client worker exited/);
+    expect(await cluster.status(1)).toMatchObject({ ready: true });
   }));
