@@ -241,7 +241,7 @@ describe('the tree compared with the reference model', () => {
       for (let i = 0; i < before; i += 1) comparison.step();
 
       const cursor: SnapshotCursor = driver.tree.beginSnapshot();
-      const format = driver.tree.featureLevel === 0 ? SnapshotFormat.first : SnapshotFormat.largeResponses;
+      const format = driver.tree.featureLevel === 0 ? SnapshotFormat.first : SnapshotFormat.implicitContainers;
       const frozen = writeDuringSnapshot(driver.tree, cursor, comparison, levelOf(1000 + seed) === 'raised');
       expect(frozen.chunks[0]?.[1]).toBe(format);
       const tree = loadSnapshot(cursor, frozen.chunks);

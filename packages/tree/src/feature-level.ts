@@ -72,6 +72,8 @@ export const Feature = {
   responseLimit: 8,
   /** The access policy may list revoked certificates. */
   revokedCertificates: 8,
+  /** A container that was created only as a parent becomes persistent if it is written to. */
+  implicitContainers: 9,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */
@@ -81,4 +83,4 @@ export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLe
 export const FEATURE_LEVEL_MIN = 7;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
-export const FEATURE_LEVEL_NEWEST = 8;
+export const FEATURE_LEVEL_NEWEST = 9;

@@ -19,6 +19,7 @@ import { readUtf8 } from '../memory/utf8';
  *   zxid that enabled the striped hash.
  * - `unstoredMessages`: has the same records. Older versions must reject the snapshot, because they would go on to store error messages.
  * - `largeResponses`: adds the records of large responses, which have the fields of a request ID.
+ * - `implicitContainers`: a container may be marked as implicit.
  */
 export const SnapshotFormat = {
   first: 3,
@@ -28,6 +29,7 @@ export const SnapshotFormat = {
   forgottenRequestIds: 7,
   unstoredMessages: 8,
   largeResponses: 9,
+  implicitContainers: 10,
 } as const;
 
 /** Flag in a znode's kind byte that marks null data, from format `absentData` on. */
@@ -35,6 +37,7 @@ export const NO_DATA_FLAG = 0x80;
 
 /** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
+  if (featureLevel >= Feature.implicitContainers) return SnapshotFormat.implicitContainers;
   if (featureLevel >= Feature.minimumRetention) return SnapshotFormat.largeResponses;
   if (featureLevel >= Feature.unstoredMessages) return SnapshotFormat.unstoredMessages;
   if (featureLevel >= Feature.forgottenRequestIds) return SnapshotFormat.forgottenRequestIds;
@@ -44,7 +47,7 @@ export function snapshotFormatAt(featureLevel: number): number {
 }
 
 export function isKnownFormat(format: number): boolean {
-  return format >= SnapshotFormat.first && format <= SnapshotFormat.largeResponses;
+  return format >= SnapshotFormat.first && format <= SnapshotFormat.implicitContainers;
 }
 
 /**
@@ -54,7 +57,7 @@ export function isKnownFormat(format: number): boolean {
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
     super(
-      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.largeResponses}`,
+      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.implicitContainers}`,
     );
   }
 }
