@@ -29,7 +29,7 @@ export function settingsPage(load) {
   return page(
     'Settings',
     'These are the settings of `grove-replica`. Each setting can be given as a flag or as an environment variable; the flag takes precedence. ' +
-      'For a Boolean flag, set the variable to `true` or `false`. Numbers are integers, in the unit at the end of the name (`-ms`, `-bytes`, `-entries`).',
+      'For a Boolean flag, set the variable to `true`, `yes`, `on` or `1`, or to `false`, `no`, `off` or `0`, in any case. Numbers are integers, in the unit at the end of the name (`-ms`, `-bytes`, `-entries`).',
     Object.entries(settingGroups).map(
       ([title, settings]) => `## ${title}\n\n${table(['Setting', 'Default', 'Values', 'Description'], Object.entries(settings).map(row))}`,
     ),

@@ -64,7 +64,7 @@ export async function startAtTerminal(args: readonly string[], call: StartInvoca
 
 /** Returns true if the replicas leave their ZooKeeper ports to a running ZooKeeper until its state has been migrated. */
 function awaitsMigration(): boolean {
-  return process.env['GROVE_ZOOKEEPER_AWAIT_MIGRATION'] === 'true';
+  return /^\W*(true|yes|on|1)\W*$/i.test(process.env['GROVE_ZOOKEEPER_AWAIT_MIGRATION'] ?? '');
 }
 
 async function checkPorts(options: StartOptions): Promise<void> {

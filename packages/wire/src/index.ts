@@ -46,7 +46,7 @@ export * from './peer/peer-message';
 export { decodeResult, encodeAnswer, newAnswerView, operationTypeOf, readAnswer } from './client/result';
 export type { AnswerView, Child, GetChildrenResult, MultiPartResult, MultiPartSuccess, MultiReadPartResult } from './client/result';
 export type { GetSubtreeResult, OperationResult, ReadPartSuccess, ResultOf, SubtreeNode } from './client/result';
-export type { Quota, QuotaUse } from './client/quota';
+export { KEEP_LIMIT, type Quota, type QuotaUse } from './client/quota';
 export * from './client/recipe';
 export { messageCodec, type Encodable } from './client/message-codec';
 export * from './maintenance/saved-snapshot';
@@ -69,7 +69,7 @@ export type { UnaryAnswer } from './client/unary-answer';
 export { subjectMistake, subjectOfLines } from './encoding/certificate-subject';
 export { claimHeadroom } from './encoding/headroom';
 export { pooledCopy } from './encoding/pooled-copy';
-export { cleanSetting } from './encoding/setting-text';
+export { cleanSetting, parseBoolean } from './encoding/setting-text';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';
 export { WatchEventTypeNumber, decodeWatchResponse, writeWatchEvent } from './client/watch';
 export type {

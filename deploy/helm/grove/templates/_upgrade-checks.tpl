@@ -48,7 +48,7 @@ installation without a cluster, pass `--api-versions grove/connected`.
 {{- $json := toJson . -}}
 {{- if not (contains "GROVE_PEER_TLS_CERT" $json) -}}
 plaintext
-{{- else if contains `"GROVE_PEER_ALLOW_PLAINTEXT","value":"true"` $json -}}
+{{- else if regexMatch `"GROVE_PEER_ALLOW_PLAINTEXT","value":"(?i:true|yes|on|1)"` $json -}}
 both
 {{- else -}}
 tls

@@ -13,6 +13,9 @@ export interface Quota {
   readonly bytesSoft: number;
 }
 
+/** In place of a limit in a setQuota request, keeps the limit that the quota has. Requires feature level 9. */
+export const KEEP_LIMIT = -2;
+
 /** A quota and its current usage. */
 export interface QuotaUse {
   /** The root of the subtree. */

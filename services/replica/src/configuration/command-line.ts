@@ -2,7 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { cleanSetting } from '@grove/wire';
+import { cleanSetting, parseBoolean } from '@grove/wire';
 import { misspelledVariables } from './misspelled-variables';
 import type { Setting } from './setting-kinds';
 import { environmentName, removedSettings, settingGroups, settings, type SettingName, type SettingValues } from './settings';
@@ -151,8 +151,9 @@ function parseFromEnvironment(flag: string, setting: Setting, value: string): st
 
 function parseValue(flag: string, setting: Setting, value: string): string | number | boolean {
   if (setting.kind === 'switch') {
-    if (value !== 'true' && value !== 'false') throw new InvalidArgumentError('Expected true or false.');
-    return value === 'true';
+    const isOn = parseBoolean(value);
+    if (isOn === null) throw new InvalidArgumentError('Expected true or false.');
+    return isOn;
   }
   if (setting.kind === 'text') {
     if (setting.choices !== undefined && !setting.choices.includes(value)) {

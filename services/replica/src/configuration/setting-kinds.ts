@@ -24,7 +24,7 @@ export interface TextSetting<Option, Value = string> extends Row<Value, Option> 
   readonly choices?: readonly Value[];
 }
 
-/** A flag without a value. Its environment variable is `true` or `false`. */
+/** A flag without a value. Its environment variable is a Boolean, such as `true` or `false`. */
 export interface SwitchSetting<Option> extends Row<boolean, Option> {
   readonly kind: 'switch';
 }

@@ -10,6 +10,7 @@ import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { HoldingClock } from '../testing/holding-clock.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
+import { parseCommandLine } from './command-line';
 import { readConfiguration, type Configuration } from './configuration';
 import type { Tls } from './tls';
 
@@ -88,10 +89,17 @@ describe('TLS settings', () => {
     expect(result.message).not.toMatch(/\n|hunter2|BEGIN/);
   });
 
+  test.each([
+    [['true', 'True', 'TRUE', 'yes', 'On', '1'], true],
+    [['false', 'False', 'NO', 'off', '0'], false],
+  ])('a boolean environment variable can be any of %j', (texts, insecure) => {
+    for (const text of texts) expect(parseCommandLine([], { GROVE_INSECURE: text }, '0')).toMatchObject({ values: { insecure } });
+  });
+
   test('a boolean environment variable must be true or false', () => {
-    expect(readConfiguration(minimalArgs, { GROVE_CLIENT_TLS_REQUIRE: 'yes' }, '', '0')).toMatchObject({
+    expect(readConfiguration(minimalArgs, { GROVE_CLIENT_TLS_REQUIRE: 'maybe' }, '', '0')).toMatchObject({
       type: 'mistake',
-      message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='yes' is invalid\. Expected true or false/) as unknown,
+      message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='maybe' is invalid\. Expected true or false/) as unknown,
     });
   });
 });

@@ -29,7 +29,7 @@ describe('request targets', () => {
   test.each([
     'recurse',
     'Stale',
-    'stale=0',
+    'stale=maybe',
     'stale&stale',
     'children&recursive',
     'format=json',
@@ -65,6 +65,7 @@ describe('request targets', () => {
     const expected = { path: '/a', view: 'subtree', format: 'url', isStale: true, waitMs: 600_000 };
     expect(parseReadTarget('/v1/nodes/a/?recursive=true&format=url&stale&wait=10m')).toEqual(expected);
     expect(parseDeleteTarget('/v1/nodes/a?recursive=false').isRecursive).toBe(false);
+    expect(['True', 'False'].map((value) => parseDeleteTarget(`/v1/nodes/a?recursive=${value}`).isRecursive)).toEqual([true, false]);
     expect(['/v1/nodes', '/v1/nodes?children', '/v1/nodesx'].map(isNodesTarget)).toEqual([true, true, false]);
   });
 });

@@ -1,4 +1,4 @@
-import { forbiddenPathCharacter, parseDuration, PATH_CHARACTER_RULE } from '@grove/wire';
+import { forbiddenPathCharacter, parseBoolean, parseDuration, PATH_CHARACTER_RULE } from '@grove/wire';
 import { badRequest, quoted } from './http-error';
 
 export const NODES_PREFIX = '/v1/nodes';
@@ -69,8 +69,9 @@ function split(target: string, known: readonly string[]): [encodedPath: string, 
 
 function flagOf(query: Query, name: string): boolean {
   const value = query.get(name) ?? 'false';
-  if (!['', 'true', 'false'].includes(value)) throw badRequest(`invalid value ${quoted(value)} for ?${name}; use true, false or no value`);
-  return value !== 'false';
+  const isSet = value === '' || parseBoolean(value);
+  if (isSet === null) throw badRequest(`invalid value ${quoted(value)} for ?${name}; use true, false or no value`);
+  return isSet;
 }
 
 function waitMsOf(text: string | undefined): number {
