@@ -7,6 +7,7 @@ import {
   RESPONSE_DROPPED,
   RESPONSE_WITHHELD,
   isMigrating,
+  type RevokedCertificate,
 } from '@grove/wire';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
@@ -22,7 +23,7 @@ import { CallerViews } from './operations/caller-views';
 import { CommandExecutor } from './operations/command-executor';
 import { MultiExecutor } from './operations/multi-executor';
 import { isRead } from './operations/operation';
-import { beginNewCluster, sequenceCounters } from './operations/new-cluster';
+import { addRevocations, beginNewCluster, sequenceCounters } from './operations/new-cluster';
 import { OperationAudit } from './operations/operation-audit';
 import { OperationDecoder } from './operations/operation-decoder';
 import { ownedEphemerals } from './operations/owned-ephemerals';
@@ -297,12 +298,20 @@ export class Tree {
   /**
    * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
    * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4. Sequential
-   * names skip `skip` numbers, above the counter in `knownCounters` for a parent that is listed there.
+   * names skip `skip` numbers, above the counter in `knownCounters` for a parent that is listed there. The access policy gains `revoked`,
+   * if there is a policy and the feature level allows it.
    */
-  beginNewCluster(zxid: number, clusterId = this.state.clusterId, skip = 0, knownCounters: ReadonlyMap<string, number> = new Map()): void {
+  beginNewCluster(
+    zxid: number,
+    clusterId = this.state.clusterId,
+    skip = 0,
+    knownCounters: ReadonlyMap<string, number> = new Map(),
+    revoked: readonly RevokedCertificate[] = [],
+  ): void {
     this.advanceZxid(zxid);
     this.setClusterId(clusterId);
     this.commands.begin(zxid, this.state.timeMs);
+    addRevocations(this.access.policyZnode, this.commands, revoked);
     beginNewCluster(this.state, this.sessionEntries, skip, knownCounters);
     this.state.quotas.flushStats();
     this.state.checkpoint();

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { streamBackup, writeBackup } from '@grove/backup';
-import { sequenceMarksOf } from '@grove/engine';
-import type { SequenceMarks } from '@grove/engine';
+import { stateMarksOf } from '@grove/engine';
+import type { StateMarks } from '@grove/engine';
 import { lineageOf } from '@grove/wire';
 import { decrypterFor } from '../format/encryption';
 import type { Cipher } from '../format/encryption';
@@ -109,15 +109,15 @@ export class BackupReader {
     return { newest: { ...newest, zxid }, sequenceFloor };
   }
 
-  /** Returns the sequence counters at the end of each timeline of the cluster, except for the state at `moment` itself. */
+  /** Returns the sequence counters and revocations at the end of each timeline of the cluster, except for the state at `moment` itself. */
   async otherStates(
     catalog: Catalog,
     moment: Moment,
     options: ReadOptions,
     onUnreadable: (url: string, reason: string) => void,
-  ): Promise<SequenceMarks[]> {
+  ): Promise<StateMarks[]> {
     const isLatest = moment.type === 'latest' || (moment.type === 'zxid' && moment.zxid === catalog.periods.at(-1)?.to.zxid);
-    const states: SequenceMarks[] = [];
+    const states: StateMarks[] = [];
     const renamed = await findRenamedTimelines(this.storage, this.names).catch((error: unknown): RenamedTimeline[] => [
       { url: this.storage.urlOf(''), problem: `cannot be searched for renamed timelines: ${messageOf(error)}` },
     ]);
@@ -126,7 +126,7 @@ export class BackupReader {
       if (timeline === catalog.timeline && isLatest) continue;
       try {
         const { tree, header } = await readState(await readCatalog(timeline), { type: 'latest' }, { ...options, acceptsOutdated: true });
-        states.push(sequenceMarksOf({ tree, lineage: lineageOf(header) }));
+        states.push(stateMarksOf({ tree, lineage: lineageOf(header) }));
       } catch (error) {
         // A damaged timeline, or one with another key, must not prevent the recovery of an intact moment.
         onUnreadable(timeline.url, messageOf(error));

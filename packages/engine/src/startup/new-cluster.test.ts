@@ -4,8 +4,8 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import type { TestAnswer } from '../testing/test-client';
 import type { TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readDataDir, sequenceMarksOf } from './new-cluster';
-import type { RescuedDataDir, SequenceMarks } from './new-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir, stateMarksOf } from './new-cluster';
+import type { RescuedDataDir, StateMarks } from './new-cluster';
 
 function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
   let read: RescuedDataDir | null = null;
@@ -24,9 +24,9 @@ function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
 }
 
 /** Recovers a new cluster from this replica's data directory, and wipes the other replicas. */
-function recovered(cluster: TestCluster, from: TestReplica, other?: Partial<SequenceMarks>): number {
+function recovered(cluster: TestCluster, from: TestReplica, other?: Partial<StateMarks>): number {
   const state = read(cluster, from);
-  const rescued = { ...state, otherStates: [{ ...sequenceMarksOf(state), lineageId: 'other', counters: new Map(), ...other }] };
+  const rescued = { ...state, otherStates: [{ ...stateMarksOf(state), lineageId: 'other', counters: new Map(), ...other }] };
   const fresh = cluster.replaced(from);
   let begun = 0;
   beginRecoveredCluster(cluster.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {

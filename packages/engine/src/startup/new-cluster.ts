@@ -4,7 +4,7 @@ import { LogStore } from '@grove/storage';
 import { CREATIONS_MAX, Feature, LOST_NUMBERS, SnapshotLoader, skipForAge } from '@grove/tree';
 import type { Tree } from '@grove/tree';
 import { clusterIdText, encodeUtf8 } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
+import type { Lineage, RevokedCertificate } from '@grove/wire';
 import { ApplyLoop, configText, entryCountOf } from '../log/apply-loop';
 import { newClusterId } from '../log/cluster-id';
 import { noopEvents } from '../log/log-replay';
@@ -27,15 +27,15 @@ export interface RescuedState {
   /** The highest sequence floor that an earlier recovery of the cluster is known to have set. */
   readonly sequenceFloor?: number;
   /** The other states that the recovery could read. Those of other clusters are ignored. */
-  readonly otherStates?: readonly SequenceMarks[];
+  readonly otherStates?: readonly StateMarks[];
   /** If true, no sequence numbers are skipped, so sequential names that the old cluster issued can repeat. Default: false. */
   readonly keepsSequences?: boolean;
   /** True if the state is the result of a recovery, and its cluster cannot have issued a sequential name since. Default: false. */
   readonly isUnusedRecovery?: boolean;
 }
 
-/** The sequence numbers that a state would issue next. */
-export interface SequenceMarks {
+/** What a recovery from an earlier state must not undo: the sequence numbers that a state has issued, and its revocations. */
+export interface StateMarks {
   readonly clusterId: string;
   /** Identifies the recovery that began the state's timeline. */
   readonly lineageId: string;
@@ -45,6 +45,7 @@ export interface SequenceMarks {
   readonly floor: number;
   /** The counters above the floor, by the parent's path. */
   readonly counters: ReadonlyMap<string, number>;
+  readonly revoked: readonly RevokedCertificate[];
 }
 
 /** Everything that offline recovery reads from a data directory. */
@@ -81,9 +82,21 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
   return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
 }
 
-export function sequenceMarksOf({ tree, lineage, isUnusedRecovery = false }: Omit<RescuedState, 'term'>): SequenceMarks {
+export function stateMarksOf({ tree, lineage, isUnusedRecovery = false }: Omit<RescuedState, 'term'>): StateMarks {
   const { clusterId, lastTimeMs: timeMs, sequenceFloor: floor } = tree;
-  return { clusterId, lineageId: lineage.id, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters() };
+  return { clusterId, lineageId: lineage.id, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters(), revoked: revokedIn(tree) };
+}
+
+function revokedIn({ callers }: Tree): readonly RevokedCertificate[] {
+  return callers.policy?.document.revoked ?? [];
+}
+
+/** Returns the certificates that another state of the cluster has revoked, but the recovered state has not. */
+function missingRevocations({ tree, otherStates = [] }: RescuedState): RevokedCertificate[] {
+  const known = otherStates.flatMap(({ clusterId, revoked }) => (clusterId === tree.clusterId ? revoked : []));
+  const byKey = new Map(known.map((each) => [each.key, each]));
+  for (const { key } of revokedIn(tree)) byKey.delete(key);
+  return [...byKey.values()];
 }
 
 /** Returns true if a parent's children have changed within the in-memory history, which a recovery clears. */
@@ -102,21 +115,21 @@ function sequenceSkip(rescued: RescuedState, wallMs: number): { skip: number; ou
   const { tree, newest, sequenceFloor = 0, otherStates = [] } = rescued;
   const outliers = new Map<string, number>();
   if (rescued.keepsSequences === true) return { skip: 0, outliers };
-  const own = sequenceMarksOf(rescued);
+  const own = stateMarksOf(rescued);
   const states = [own, ...otherStates.filter(({ clusterId }) => clusterId === own.clusterId)];
   const hasFloor = tree.featureLevel >= Feature.sequenceFloor;
   const knownFloor = Math.max(...states.map(({ floor }) => floor));
   const floorLead = Math.max(knownFloor, sequenceFloor) - own.floor;
   const isOutlier = (path: string, counter: number): boolean =>
     counter - (own.counters.get(path) ?? own.floor) > floorLead + SHARED_LEAD_MAX;
-  const leadOf = ({ floor, counters }: SequenceMarks): number => {
+  const leadOf = ({ floor, counters }: StateMarks): number => {
     let lead = hasFloor ? floor - own.floor : -Infinity;
     for (const [path, counter] of counters)
       if (!isOutlier(path, counter)) lead = Math.max(lead, counter - (own.counters.get(path) ?? own.floor));
     return lead;
   };
   const unusedLineages = new Set(states.filter((state) => state.isUnusedRecovery).map(({ lineageId }) => lineageId));
-  const isUnused = ({ lineageId }: SequenceMarks): boolean => unusedLineages.has(lineageId);
+  const isUnused = ({ lineageId }: StateMarks): boolean => unusedLineages.has(lineageId);
   const latest = states.reduce((one, other) => (other.timeMs > one.timeMs ? other : one));
   const ageSkip = (timeMs: number): number => (timeMs === 0 ? 0 : skipForAge(wallMs - timeMs));
   // A retry starts where the recovery that it replaces did, unless that one was told to keep the sequences.
@@ -227,6 +240,7 @@ export function beginRecoveredCluster(
   const { tree, lineage, term, needsNewClusterId = false, newest } = rescued;
   const incarnation = newIncarnation(ports);
   const { skip, outliers } = sequenceSkip(rescued, ports.clock.wallMs());
+  const revoked = missingRevocations(rescued);
   const own = { id: newIncarnation(ports), earlierIds: [...new Set([...lineage.earlierIds, lineage.id])] };
   const config: ClusterConfig = {
     members: options.initialMembers.map((member): Member =>
@@ -239,7 +253,13 @@ export function beginRecoveredCluster(
   const clusterId = needsNewClusterId || tree.clusterId === '' ? clusterIdText(newClusterId(ports.random)) : tree.clusterId;
   // Old data is raised first, so that the recovery can set the sequence floor.
   if (tree.featureLevel < options.featureLevelMin) tree.applyLevel(index - 2, options.featureLevelMin, clusterId);
-  tree.beginNewCluster(index - 1, clusterId, skip, outliers);
+  tree.beginNewCluster(index - 1, clusterId, skip, outliers, revoked);
+  for (const { key, subject } of revoked)
+    if (!revokedIn(tree).some((each) => each.key === key))
+      ports.host.log(
+        'warn',
+        `warning: the revoked certificate of ${subject} is valid again, because the recovered state cannot store revocations; run \`grove tls revoke\` again`,
+      );
   for (const warning of sequenceWarnings(tree, outliers, skip)) ports.host.log('warn', warning);
   // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
   tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));

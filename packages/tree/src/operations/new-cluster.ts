@@ -1,7 +1,10 @@
-import { decodeUtf8 } from '@grove/wire';
+import { decodeUtf8, encodePolicy, type RevokedCertificate } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { Field, RowKind } from '../memory/znode-columns';
+import { Policy } from '../policy/policy';
+import type { PolicyZnode } from '../policy/policy-znode';
 import type { TreeState } from '../state/tree-state';
+import type { CommandExecutor } from './command-executor';
 import type { SessionExecutor } from './session-executor';
 
 /** Sequence numbers must fit in an int32. A recovery advances no counter beyond this value. */
@@ -37,6 +40,17 @@ export function beginNewCluster(
     columns.set(row, Field.creations, advanced(creations));
     store.endChange(row);
   }
+}
+
+/** Adds revocations to the access policy. Does nothing without a policy, or below the feature level that stores them. */
+export function addRevocations(policyZnode: PolicyZnode, commands: CommandExecutor, revoked: readonly RevokedCertificate[]): void {
+  const document = policyZnode.policy?.document;
+  if (document === undefined || revoked.length === 0) return;
+  const data = encodePolicy({ ...document, revoked: [...(document.revoked ?? []), ...revoked] });
+  const policy = Policy.of(data, commands.zxid, commands.featureLevel);
+  if (typeof policy === 'string') return;
+  policyZnode.set(policyZnode.row, policy);
+  commands.replaceData(policyZnode.row, data, 0, data.length);
 }
 
 export function sequenceCounters({ store }: TreeState): Map<string, number> {

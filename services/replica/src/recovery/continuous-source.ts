@@ -14,13 +14,12 @@ interface Source {
   readonly moment: Moment;
   readonly identityFiles: readonly string[];
   readonly acceptsOutdated: boolean;
-  readonly keepsSequences: boolean;
 }
 
 const PROGRESS_MS = 1_000;
 
-export function unknownCountersWarning(source: string, reason: string): string {
-  return `warning: cannot read the sequence counters of ${source}, so its sequential names may repeat: ${reason}`;
+export function unreadableStateWarning(source: string, reason: string): string {
+  return `warning: cannot read ${source}, so its sequential names may repeat, and its revocations may be lost: ${reason}`;
 }
 
 /** Reads the state at a moment from a continuous backup. `summary` describes it for the operator. */
@@ -42,12 +41,10 @@ export async function readContinuousBackup(
       reportedMs = performance.now();
       progress(`${line} …`);
     };
-    const { acceptsOutdated, keepsSequences } = source;
-    const otherStates = keepsSequences
-      ? []
-      : await reader.otherStates(catalog, source.moment, { engine, onProgress }, (other, reason) =>
-          progress(unknownCountersWarning(other, reason)),
-        );
+    const { acceptsOutdated } = source;
+    const otherStates = await reader.otherStates(catalog, source.moment, { engine, onProgress }, (other, reason) =>
+      progress(unreadableStateWarning(other, reason)),
+    );
     const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress, acceptsOutdated });
     for (const warning of warnings) progress(`warning: ${warning}; other objects were used instead`);
     const end = catalog.periods.at(-1)?.to ?? header;

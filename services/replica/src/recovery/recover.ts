@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { whyEmpty, openBackup, whyOutdated } from '@grove/backup';
 import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
-import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
-import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, SequenceMarks } from '@grove/engine';
+import { beginRecoveredCluster, readDataDir, savedStateLoader, stateMarksOf } from '@grove/engine';
+import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, StateMarks } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import { lineageOf } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
@@ -12,7 +12,7 @@ import { openStores, type OpenOptions } from '../disk/stores';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import type { RecoveryArguments } from './arguments';
-import { readContinuousBackup, unknownCountersWarning } from './continuous-source';
+import { readContinuousBackup, unreadableStateWarning } from './continuous-source';
 import { StagingDirectory, listStates, listStores } from './staging-directory';
 import { recoveryHost } from './recovery-host';
 import { describeRunningMembers } from './running-members';
@@ -60,11 +60,11 @@ export async function recoverCluster(
   if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
   // These states are read first, so that only one tree is in use at a time.
-  const replaced = keepsSequences ? [] : await readReplacedStates(configuration, target, source, output);
+  const replaced = await readReplacedStates(configuration, target, source, output);
   let state: Source;
   if (location !== null) {
     const moment = at ?? { type: 'latest' };
-    const backup = { location, moment, identityFiles, keepsSequences, acceptsOutdated: isForced && at === null };
+    const backup = { location, moment, identityFiles, acceptsOutdated: isForced && at === null };
     state = { replica: 0, ...(await readContinuousBackup(configuration, backup, output.progress)) };
   } else if (statSync(source).isDirectory()) state = await readDataDirectory(configuration, source, output);
   else state = await readBackup(configuration, source, isForced, output);
@@ -103,6 +103,7 @@ export async function recoverCluster(
   output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${begun.zxid}.`);
   output.out(describeClusterId(sourceClusterId, state.tree.clusterId));
   output.out(describeSequences(keepsSequences ? null : begun.skipped, state.tree.sequenceFloor, isInPlace ? kept : null));
+  output.out(describeAccess(state.tree.callers.policy));
   if (sessionCount > 0) output.out(`Sessions closed: ${sessionCount}. Ephemeral znodes deleted: ${znodeCount - state.tree.znodeCount}.`);
   if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
   output.out(
@@ -112,19 +113,19 @@ export async function recoverCluster(
   );
 }
 
-/** Returns the sequence counters of the states in the target directory. That data may be the reason for the recovery, so it may be unreadable. */
+/** Returns the marks of the states in the target directory. That data may be the reason for the recovery, so it may be unreadable. */
 async function readReplacedStates(
   configuration: Configuration,
   target: string,
   source: string,
   output: RecoveryOutput,
-): Promise<SequenceMarks[]> {
-  const states: SequenceMarks[] = [];
+): Promise<StateMarks[]> {
+  const states: StateMarks[] = [];
   for (const directory of listStates(target).filter((each) => each !== source)) {
     try {
-      states.push(sequenceMarksOf(await readDataDirectory(configuration, directory, output)));
+      states.push(stateMarksOf(await readDataDirectory(configuration, directory, output)));
     } catch (error) {
-      output.progress(unknownCountersWarning(directory, (error as Error).message));
+      output.progress(unreadableStateWarning(directory, (error as Error).message));
     }
   }
   return states;
@@ -144,6 +145,15 @@ function describeSequences(skipped: number | null, floor: number, movedSource: s
   const later = floor === 0 ? '' : ` Under new parents, numbers start at ${floor}.`;
   const flags = `--keep-sequences${movedSource === null ? '' : ` --from ${movedSource}`}`;
   return `Sequence counters were advanced by ${skipped}, so that no sequential name repeats.${later} To decline this, recover again with ${flags}.`;
+}
+
+function describeAccess(policy: RescuedState['tree']['callers']['policy']): string {
+  if (policy === null) return 'The source has no access policy, so only znode ACLs restrict clients.';
+  const revoked = policy.document.revoked?.map(({ subject }) => subject).join('; ') || 'none';
+  return (
+    `Revoked certificates: ${revoked}. Any other certificate, password or permission that was withdrawn after the source's last write ` +
+    'is valid again. Repeat those changes as soon as the replica runs; see `grove tls list` and `grove access show`.'
+  );
 }
 
 function writtenAt(timeMs: number): string {
