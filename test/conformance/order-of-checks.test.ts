@@ -134,7 +134,7 @@ const alone: readonly Row[] = [
   ['NONODE', ['BADARGUMENTS'], multi(create('/none/x'), check('x'))],
   // The order of checks for quota operations is: path and limits, NONODE, NOAUTH, nested quotas.
   ['BADARGUMENTS', ['NONODE', 'NOAUTH'], { type: 'setQuota', path: '/none', quota: NO_LIMITS }],
-  ['BADARGUMENTS', ['NOAUTH'], { type: 'setQuota', path: '/leaf', quota: { ...QUOTA, bytesSoft: -2 } }],
+  ['BADARGUMENTS', ['NOAUTH'], { type: 'setQuota', path: '/leaf', quota: { ...QUOTA, bytesSoft: -3 } }],
   ['NONODE', ['NOAUTH'], { type: 'setQuota', path: '/none', quota: QUOTA }],
   ['NOAUTH', ['BADARGUMENTS'], { type: 'setQuota', path: '/full/c', quota: QUOTA }],
   ['BADARGUMENTS', ['NONODE', 'NOAUTH'], { type: 'removeQuota', path: '/none/' }],

@@ -330,7 +330,7 @@ export class GroveClient implements AsyncDisposable {
   }
 
   /**
-   * Sets the quota of a subtree, replacing any previous limits. The subtree's root counts toward the quota.
+   * Sets the quota of a subtree, replacing any previous limits except those that are given as -2 (from feature level 9). The subtree's root counts toward the quota.
    * @throws {@link GroveError} NONODE, NOAUTH, or BADARGUMENTS if an ancestor or descendant has a quota.
    */
   setQuota(path: string, limits: QuotaLimits, options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {

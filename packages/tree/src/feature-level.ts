@@ -74,6 +74,8 @@ export const Feature = {
   revokedCertificates: 8,
   /** A container that was created only as a parent becomes persistent if it is written to. */
   implicitContainers: 9,
+  /** A setQuota may keep some of the quota's limits. */
+  keptQuotaLimits: 9,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

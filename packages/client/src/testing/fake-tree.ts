@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ErrorCode, Right } from '@grove/wire';
+import { ErrorCode, KEEP_LIMIT, Right } from '@grove/wire';
 import type { Acl, Identity, MultiPart, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
 
 export interface FakeZnode {
@@ -99,6 +99,8 @@ export class FakeTree {
         return { code: 0, result: { type: 'whoAmI', identities: shown } };
       }
       case 'setQuota':
+        // As below feature level 9.
+        if (Object.values(operation.quota).includes(KEEP_LIMIT)) return { code: ErrorCode.BADARGUMENTS };
         return this.onZnode(operation.path, () => {
           this.quotas.set(operation.path, operation.quota);
           return { type: 'setQuota' };

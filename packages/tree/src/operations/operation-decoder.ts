@@ -93,14 +93,14 @@ export class OperationDecoder {
     return value;
   }
 
-  /** Reads an int64 varint. Any value below -1 is returned as -2. */
+  /** Reads an int64 varint. */
   takeSigned(): number {
     if ((this.lastTag & 7) !== WIRE_VARINT) {
       this.failed = true;
       return 0;
     }
     this.varint();
-    const value = this.signed();
+    const value = (this.high | 0) * 0x100000000 + this.low;
     if (value > SAFE_INTEGER_MAX) {
       this.failed = true;
     }

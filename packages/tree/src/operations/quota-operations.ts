@@ -1,4 +1,5 @@
-import { CauseMessage, ErrorCode, OperationField, isWithin } from '@grove/wire';
+import { CauseMessage, ErrorCode, KEEP_LIMIT, OperationField, isWithin } from '@grove/wire';
+import { Feature } from '../feature-level';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
@@ -27,6 +28,8 @@ const TAG_PATH = 0x0a;
 const TAG_QUOTA = 0x12;
 const TAG_COUNT = 0x18;
 const TAG_BYTES = 0x20;
+/** The fields of grove.v1.Quota, in the order of their numbers. */
+const LIMIT_FIELDS = ['countHard', 'countSoft', 'bytesHard', 'bytesSoft'] as const;
 
 /**
  * Implements setQuota, removeQuota and listQuotas. setQuota and removeQuota make the same changes to the quota znodes as ZooKeeper's shell
@@ -56,11 +59,11 @@ export class QuotaOperations {
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return commands.badArguments(CauseMessage.INVALID_PATH);
     }
-    const limits = this.readLimits(buffer, operation);
+    const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
+    const limits = this.readLimits(buffer, operation, path);
     if (limits === null) {
       return commands.badArguments('each quota limit must be -1 (unlimited) or at least 0, and at least one limit must be set');
     }
-    const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
     if (!mayHaveQuota(path)) {
       return commands.badArguments(CauseMessage.RESERVED_QUOTA_PATH);
     }
@@ -184,7 +187,7 @@ export class QuotaOperations {
   }
 
   /** Decodes the limits of a setQuota request. Returns null if they are missing or invalid. */
-  private readLimits(buffer: Uint8Array, operation: Operation): QuotaLimits | null {
+  private readLimits(buffer: Uint8Array, operation: Operation, path: string): QuotaLimits | null {
     const limits = [0, 0, 0, 0];
     this.decoder.open(buffer, operation.dataStart, operation.dataEnd);
     for (let field = this.decoder.next(); field !== 0; field = this.decoder.next()) {
@@ -194,6 +197,10 @@ export class QuotaOperations {
         this.decoder.skip();
       }
     }
+    // A caller that may not set quotas must not learn from the error whether the path has one.
+    const current = this.access.rules.allowsRow(QUOTA_ROW, Permission.create) ? this.quotas.get(path)?.limits : undefined;
+    if (this.commands.featureLevel >= Feature.keptQuotaLimits)
+      for (const [at, name] of LIMIT_FIELDS.entries()) if (limits[at] === KEEP_LIMIT) limits[at] = current?.[name] ?? -1;
     const [countHard = 0, countSoft = 0, bytesHard = 0, bytesSoft = 0] = limits;
     const valid = !this.decoder.malformed && operation.dataEnd > operation.dataStart;
     return valid && limits.every((limit) => limit >= -1) && limits.some((limit) => limit >= 0)
@@ -208,8 +215,7 @@ export class QuotaOperations {
     part.byte(TAG_PATH);
     part.blob(entry.root.bytes, 0, entry.root.bytes.length);
     limits.length = 0;
-    const { countHard, countSoft, bytesHard, bytesSoft } = entry.limits;
-    [countHard, countSoft, bytesHard, bytesSoft].forEach((limit, i) => putNumber(limits, (i + 1) << 3, limit));
+    LIMIT_FIELDS.forEach((name, i) => putNumber(limits, (i + 1) << 3, entry.limits[name]));
     part.byte(TAG_QUOTA);
     part.blob(limits.bytes, 0, limits.length);
     putNumber(part, TAG_COUNT, this.quotas.countOf(entry));

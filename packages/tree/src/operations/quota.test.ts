@@ -1,5 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, KEEP_LIMIT } from '@grove/wire';
 import type { Operation, Quota } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ZnodeColumns } from '../memory/znode-columns';
@@ -47,6 +47,18 @@ describe('quotas', () => {
     expect(driver.write(limit('/q', { countHard: max, countSoft: 0, bytesHard: max, bytesSoft: max })).code).toBe(0);
     const loaded = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
     expect(loaded.read({ type: 'listQuotas', path: '/' }).result).toEqual(driver.read({ type: 'listQuotas', path: '/' }).result);
+  });
+
+  it('keep a limit that is given as KEEP_LIMIT, from the feature level that defines it', () => {
+    const driver = populatedTree();
+    const addBytes = limit('/q', { countHard: KEEP_LIMIT, countSoft: KEEP_LIMIT, bytesHard: 500 });
+    driver.raiseFeatureLevel(Feature.keptQuotaLimits - 1);
+    driver.write(limit('/q', { countHard: 7, bytesSoft: 9 }));
+    expect(driver.write(addBytes).code).toBe(ErrorCode.BADARGUMENTS);
+    driver.raiseFeatureLevel(Feature.keptQuotaLimits);
+    expect(driver.write(addBytes).code).toBe(0);
+    const quota = { ...NONE, countHard: 7, bytesHard: 500 };
+    expect(driver.read({ type: 'listQuotas', path: '/' }).result).toMatchObject({ quotas: [{ path: '/q', quota }] });
   });
 
   it('count existing znodes and all later changes', () => {
@@ -210,7 +222,7 @@ describe('quotas', () => {
     expect(driver.write(limit('/none', { countHard: 1 })).code).toBe(ErrorCode.NONODE);
     expect(driver.write(limit('bad', { countHard: 1 })).code).toBe(ErrorCode.BADARGUMENTS);
     expect(driver.write(limit('/q', NONE)).code).toBe(ErrorCode.BADARGUMENTS);
-    expect(driver.write(limit('/q', { countHard: -2 })).code).toBe(ErrorCode.BADARGUMENTS);
+    expect(driver.write(limit('/q', { countHard: -3, countSoft: 1 })).code).toBe(ErrorCode.BADARGUMENTS);
     expect(driver.write(limit('/q/a', { countHard: 9, bytesSoft: 8 })).code).toBe(0);
     expect(driver.write(limit('/qq', { countSoft: 7, bytesHard: 6000 })).code).toBe(0);
     for (const nested of ['/', '/q', '/q/a/b']) {

@@ -11,16 +11,16 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
   const quota = program.command('quota').description('limit the number of znodes and bytes in a subtree');
   quota
     .command('set <path>')
-    .description("set the quota of a subtree, which also counts the subtree's root; replaces all existing limits at that path")
+    .description('set limits on a subtree, including its root, and keep its other limits; the value none removes a limit')
     .option(
       '-N, --count <number>',
       'hard limit on the number of znodes; a create that would exceed it fails with QUOTAEXCEEDED',
-      parsePositiveInteger,
+      parseLimit,
     )
     .option(
       '-n, --count-soft <number>',
       'soft limit on the number of znodes; if it is exceeded, Grove logs a warning and updates a metric',
-      parsePositiveInteger,
+      parseLimit,
     )
     .option(
       '-B, --bytes <number>',
@@ -40,8 +40,12 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     .action(toAction(listQuotas));
 }
 
+function parseLimit(text: string): number {
+  return text === 'none' ? -1 : parsePositiveInteger(text);
+}
+
 function parseBytes(text: string): number {
   if (/^[\d.]+ ?[a-z]+$/i.test(text))
     throw new InvalidArgumentError('Expected a number of bytes without a unit, such as 10485760 for 10 MiB.');
-  return parsePositiveInteger(text);
+  return parseLimit(text);
 }

@@ -1,7 +1,8 @@
-import type { QuotaUse } from '@grove/client';
+import { ErrorCode, type QuotaUse } from '@grove/client';
+import { KEEP_LIMIT, type Quota } from '@grove/wire';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
-import { usageError } from '../../errors/cli-error';
+import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 
 /** Implements the `grove quota` subcommands. A quota covers a subtree, including its root. */
@@ -12,14 +13,25 @@ export async function setQuota(
   options: { readonly count?: number; readonly countSoft?: number; readonly bytes?: number; readonly bytesSoft?: number },
 ): Promise<void> {
   checkPath(path);
-  const { count = -1, countSoft = -1, bytes = -1, bytesSoft = -1 } = options;
-  const quota = { countHard: count, countSoft, bytesHard: bytes, bytesSoft };
-  if (Object.values(quota).every((limit) => limit < 0))
-    throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
+  const { count = KEEP_LIMIT, countSoft = KEEP_LIMIT, bytes = KEEP_LIMIT, bytesSoft = KEEP_LIMIT } = options;
+  const limits = { countHard: count, countSoft, bytesHard: bytes, bytesSoft };
+  const named = Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit !== KEEP_LIMIT));
+  if (Object.keys(named).length === 0) throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
   if ((count > 0 && countSoft > count) || (bytes > 0 && bytesSoft > bytes))
     throw usageError('a soft limit above its hard limit would never warn; set it below the hard limit');
-  const { zxid } = await withClient(context, (client) => client.setQuota(path, quota));
-  if (context.output === 'json') context.terminal.out(json({ path, quota, zxid }));
+  await withClient(context, async (client) => {
+    const current = async (): Promise<Quota | undefined> =>
+      (await client.listQuotas(path, { consistency: 'linearizable' })).find((use) => use.path === path)?.quota;
+    const { zxid } = await client.setQuota(path, limits).catch(async (error: unknown) => {
+      if (!hasCode(error, ErrorCode.BADARGUMENTS)) throw error;
+      // Below feature level 9, the cluster refuses KEEP_LIMIT. Any other cause recurs.
+      const merged = { ...(await current()), ...named };
+      if (Object.values(merged).every((limit) => limit < 0))
+        throw new CliError(`the quota of ${path} would have no limit left; use \`grove quota remove\``);
+      return client.setQuota(path, merged);
+    });
+    if (context.output === 'json') context.terminal.out(json({ path, quota: await current(), zxid }));
+  });
 }
 
 export async function removeQuota(context: Context, path: string): Promise<void> {
