@@ -5,7 +5,9 @@ import { connect as connectTls } from 'node:tls';
 import { connect, watchStream, type TlsOptions } from '@grove/client';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, type CommandResult } from '../cluster/grove-command';
+import { recover } from '../cluster/recover-command';
 import { newDataDirectory } from '../cluster/repository';
+import { writeCertificates } from '../cluster/test-certificates';
 import { until } from '../cluster/until';
 
 jest.setTimeout(60_000);
@@ -18,6 +20,7 @@ const tlsOf = (name: string) =>
     certFile: file('clients', name, 'client.crt'),
     keyFile: file('clients', name, 'client.key'),
   }) satisfies TlsOptions;
+const peer = writeCertificates(join(directory, 'own-ca'), 'CN=replica-1');
 let cluster: GroveCluster;
 
 function as(name: string, ...args: string[]): Promise<CommandResult> {
@@ -57,7 +60,7 @@ beforeAll(async () => {
     name: 'revocation',
     replicas: 1,
     zooKeeper: true,
-    flags: { ...flags, 'superuser-x509': 'CN=admin' },
+    flags: { ...flags, 'superuser-x509': 'CN=admin', 'peer-tls-ca': peer.ca, 'peer-tls-cert': peer.cert, 'peer-tls-key': peer.key },
   });
   await as('admin', 'access', 'remove', '--force');
   expect(await tls('revoke', 'app')).toMatchObject(failure('grove access init'));
@@ -107,11 +110,43 @@ test("the superuser's certificate can be revoked after it has been replaced", as
   expect(await as('admin', 'access', 'show')).toMatchObject({ code: 0 });
 });
 
+test('a name with a replaced key that is still valid does not revoke the new key', async () => {
+  await tls('client', 'jobs');
+  cpSync(file('clients', 'jobs'), file('clients', 'old-jobs'), { recursive: true });
+  await tls('client', 'jobs', '--force');
+  const refused = await tls('revoke', 'jobs');
+  expect(refused).toMatchObject(failure('jobs has 2 valid keys, so nothing was revoked'));
+  expect(await tls('revoke', /grove tls revoke (\S+)`/.exec(refused.err)?.[1] ?? '')).toMatchObject({ code: 0 });
+  expect(await as('old-jobs', 'ls', '/')).toMatchObject(failure('revoked'));
+  expect(await as('jobs', 'ls', '/')).toMatchObject({ code: 0 });
+  expect(await tls('revoke', 'jobs')).toMatchObject({ code: 0 });
+  expect(await as('jobs', 'ls', '/')).toMatchObject(failure('revoked'));
+});
+
+test('a client certificate of another CA can be revoked, even if it also allows server authentication', async () => {
+  expect(await tls('revoke', writeCertificates(join(directory, 'mesh'), 'CN=mesh').cert)).toMatchObject({ code: 0 });
+});
+
 test.each([
   ['127.0.0.1', 'is a host'],
   [file('hosts', '127.0.0.1', 'peer.crt'), 'belongs to a host'],
+  [peer.cert, 'belongs to a host'],
   [file('ca', 'client-ca.crt'), 'belongs to a CA'],
   ['nobody', 'neither a client'],
 ])('refuses to revoke what is not a client certificate: %#', async (word, message) => {
   expect(await tls('revoke', word)).toMatchObject(failure(message));
+});
+
+test('a recovery from an older backup keeps the revocations of the data that it replaces, and warns of unknown ones', async () => {
+  const backup = join(directory, 'backup');
+  expect(await as('admin', 'backup', 'save', backup)).toMatchObject({ code: 0 });
+  expect(await tls('revoke', 'other')).toMatchObject({ code: 0 });
+  await cluster.kill(1);
+  const { code, out } = await recover(cluster, 1, '--from', backup, '--keep-sequences');
+  expect(code).toBe(0);
+  expect(out).toMatch(/Revoked certificates: .*CN=other\. Any other certificate.* is valid again/);
+  cluster.startReplica(1);
+  await cluster.waitReady();
+  expect(await as('other', 'ls', '/')).toMatchObject(failure('revoked'));
+  expect(await as('app', 'ls', '/')).toMatchObject({ code: 0 });
 });

@@ -96,6 +96,8 @@ export interface Examination {
    * version does not report them.
    */
   readonly settings?: Readonly<Record<string, string>>;
+  /** The CAs that issue peer certificates, in PEM format. Absent without peer TLS, or if the replica's version does not report them. */
+  readonly peerCas?: readonly string[];
 }
 
 /** Returns the form in which `Examination.settings` has `--superuser-digest`. It is too short to reveal the password. */
@@ -115,7 +117,13 @@ export function decodeListSessionsRequest(
 
 export function encodeExamination(examination: Examination): Uint8Array {
   const findings = examination.findings.map((finding) => ({ ...finding, severity: severities.indexOf(finding.severity) + 1 }));
-  return messageCodec.encode('ExamineResponse', { settings: {}, ...examination, status: toStatusMessage(examination.status), findings });
+  return messageCodec.encode('ExamineResponse', {
+    settings: {},
+    peerCas: [],
+    ...examination,
+    status: toStatusMessage(examination.status),
+    findings,
+  });
 }
 
 /** Returns null if the input is malformed. */
@@ -123,8 +131,14 @@ export function decodeExamination(bytes: Uint8Array): Examination | null {
   const message = messageCodec.decode('ExamineResponse', bytes);
   if (message === null || message.status === null) return null;
   const findings = message.findings.map((finding) => ({ ...finding, severity: severityOf(finding.severity) }));
-  const { settings, ...otherFields } = message;
-  return { ...otherFields, status: fromStatusMessage(message.status), findings, ...(Object.keys(settings).length > 0 && { settings }) };
+  const { settings, peerCas, ...otherFields } = message;
+  return {
+    ...otherFields,
+    status: fromStatusMessage(message.status),
+    findings,
+    ...(Object.keys(settings).length > 0 && { settings }),
+    ...(peerCas.length > 0 && { peerCas }),
+  };
 }
 
 /** Treats an unknown severity as the most severe. */

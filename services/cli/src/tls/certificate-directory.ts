@@ -67,6 +67,12 @@ export function readCertificate(file: string): { readonly pem: string; readonly 
   return { pem: certificate.toString(), certificate };
 }
 
+/** Returns every certificate of a file, such as a leaf and its intermediate CAs. */
+export function readChain(file: string): X509Certificate[] {
+  const blocks = readLines(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return blocks.map((block) => parsed(file, 'a certificate', () => new X509Certificate(block)));
+}
+
 function readLines(file: string): string {
   const lines = textOfFile(readFileSync(file), file).split(/[\r\n]+/);
   return lines

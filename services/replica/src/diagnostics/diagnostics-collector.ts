@@ -7,6 +7,7 @@ import { statusReport } from '../process/status-report';
 import type { Core } from '../seam';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { isLoopback } from '../configuration/listen-host';
+import { parseCertificates } from '../configuration/pem';
 import { evaluateFindings, type HealthInputs, type ReplicaFinding } from './findings';
 import { buildFigures } from './figures';
 import { unfinishedMove } from './move-finding';
@@ -57,12 +58,19 @@ export class DiagnosticsCollector {
       inStep: engine.diagnosis.caughtUpMembers(),
       featureLevelSupported: this.core.configuration.engine.featureLevel,
       settings: reportedSettings(this.core.configuration, this.zooKeeper.frontEnd?.kerberos?.principals ?? []),
+      peerCas: this.peerCas(),
     };
   }
 
   stop(): void {
     this.counts.stop();
     this.stopSampling();
+  }
+
+  private peerCas(): string[] {
+    const { tls } = this.core.configuration.peer;
+    if (tls === null) return [];
+    return [...(tls.ca === null ? [] : parseCertificates(tls.ca)), ...parseCertificates(tls.cert).slice(1)].map(String);
   }
 
   /** The figures that `grove check` compares between replicas. */

@@ -2,13 +2,15 @@
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, changePolicy, currentPems, readPolicy, type RevokedCertificate } from '@grove/client';
+import { ErrorCode, changePolicy, currentPems, examine, readPolicy, type GroveClient, type RevokedCertificate } from '@grove/client';
+import { allowsKeyUsage } from '@grove/http2';
 import { subjectOfLines } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { withPolicy } from '../../client/policy-edit';
 import { CliError, hasCode } from '../../errors/cli-error';
+import { commandLine } from '../../output/command-line';
 import { json, table } from '../../output/format';
-import { REPLICA_COMMON_NAME, clientCertificates, issuedNames, readCertificate } from '../../tls/certificate-directory';
+import { REPLICA_COMMON_NAME, clientCertificates, issuedNames, readCertificate, readChain } from '../../tls/certificate-directory';
 import { keyHashOf } from '../../tls/certificates';
 
 const NO_POLICY: ReadonlyMap<number, string> = new Map([
@@ -19,33 +21,61 @@ const REPLACE_CA = 'replace the CAs instead (see docs/operations/tls.md)';
 interface Certificate extends RevokedCertificate {
   readonly file: string;
   readonly validUntil: string;
-  readonly isAuthority: boolean;
 }
 
 export async function revokeCertificates(context: Context, words: readonly string[], { dir }: { readonly dir: string }): Promise<void> {
-  const certificates = words.flatMap((word) => filesOf(word, dir)).map(certificateOf);
+  const selections = words.map((word) => ({ word, certificates: filesOf(word, dir).map(certificateOf) }));
+  const certificates = selections.flatMap((selection) => selection.certificates);
   const ownCert = context.connection.tls === undefined ? undefined : currentPems(context.connection.tls).cert;
   const ownKey = ownCert === undefined ? null : keyHashOf(new X509Certificate(ownCert));
-  for (const { file, key, subject, isAuthority } of certificates) {
-    if (isAuthority || subject === `CN=${REPLICA_COMMON_NAME}`)
-      throw new CliError(`${file} belongs to a ${isAuthority ? 'CA' : 'host'}, and only client certificates can be revoked; ${REPLACE_CA}`);
-    if (key === ownKey)
-      throw new CliError(
-        `this command authenticates with ${file}, so revoking it could lock you out; replace it with \`grove tls client NAME --force\`, and run the command that it prints`,
-      );
-  }
   const revoked = certificates.map(({ key, subject }) => ({ key, subject }));
   await withPolicy(
     context,
-    (client) =>
-      changePolicy(client, (policy) => {
-        const byKey = new Map([...(policy.revoked ?? []), ...revoked].map((each) => [each.key, each]));
+    async (client) => {
+      const peerCas = await readPeerCas(context, client);
+      for (const { file } of certificates) requireClientCertificate(file, peerCas);
+      await changePolicy(client, (policy) => {
+        const byKey = new Map(policy.revoked?.map((each) => [each.key, each]));
+        for (const selection of selections) requireOneValidKey(selection.word, selection.certificates, byKey);
+        const own = certificates.find(({ key }) => key === ownKey);
+        if (own !== undefined)
+          throw new CliError(
+            `this command authenticates with ${own.file}, so revoking it could lock you out; replace it with \`grove tls client NAME --force\`, and run the command that it prints`,
+          );
+        for (const each of revoked) byKey.set(each.key, each);
         return { ...policy, revoked: [...byKey.values()] };
-      }),
+      });
+    },
     NO_POLICY,
   );
   const lines = certificates.map(({ file, subject }) => `revoked ${file} (${subject})\n`);
   context.terminal.out(context.output === 'json' ? json({ revoked }) : lines.join(''));
+}
+
+async function readPeerCas({ auth, connection, timeoutMs, endpoints }: Context, client: GroveClient): Promise<X509Certificate[]> {
+  const { peerCas = [] } = await examine(client.endpoint ?? endpoints[0] ?? '', { auth, timeoutMs, ...connection });
+  return peerCas.map((pem) => new X509Certificate(pem));
+}
+
+/** Replicas check revocations only for clients, so revoking any other certificate would leave its key in use. */
+function requireClientCertificate(file: string, peerCas: readonly X509Certificate[]): void {
+  const { certificate } = readCertificate(file);
+  const isPeer = [certificate, ...readChain(file)].some((each) => peerCas.some((ca) => each.checkIssued(ca) && each.verify(ca.publicKey)));
+  if (certificate.ca || isPeer || certificate.subject === `CN=${REPLICA_COMMON_NAME}` || !allowsKeyUsage(certificate, 'clientAuth'))
+    throw new CliError(
+      `${file} belongs to a ${certificate.ca ? 'CA' : 'host'}, and only client certificates can be revoked; ${REPLACE_CA}`,
+    );
+}
+
+/** A revocation is permanent, and a name with several valid keys could mean the replaced key or all of them. */
+function requireOneValidKey(name: string, certificates: readonly Certificate[], revoked: ReadonlyMap<string, unknown>): void {
+  const valid = certificates.filter(({ key, validUntil }) => !revoked.has(key) && Date.parse(validUntil) >= Date.now());
+  if (new Set(valid.map(({ key }) => key)).size <= 1) return;
+  const [current, ...replaced] = certificates.map(({ file }) => file);
+  throw new CliError(
+    `${name} has ${valid.length} valid keys, so nothing was revoked. To revoke only the replaced keys, run ` +
+      `\`${commandLine(['grove', 'tls', 'revoke', ...replaced])}\`; to revoke the current key too, add ${current}`,
+  );
 }
 
 export async function listCertificates(context: Context, { dir }: { readonly dir: string }): Promise<void> {
@@ -99,6 +129,5 @@ function certificateOf(file: string): Certificate {
     subject,
     key: keyHashOf(certificate),
     validUntil: new Date(certificate.validTo).toISOString(),
-    isAuthority: certificate.ca,
   };
 }

@@ -24,12 +24,16 @@ Examples:
   grove tls revoke billing-app`;
 
 const revokeHelp = `
-A name selects all certificates that were issued to this client, including replaced ones. A revocation applies to the
-key, so it covers renewed certificates too. To give the client a new key, run "grove tls client NAME --force".`;
+A name selects the client's certificates, and is refused if several of its keys are valid: name their files instead.
+A revocation is permanent and applies to the key, so it covers renewed certificates too. To give the client a new
+key, run "grove tls client NAME --force". The certificate of a replica cannot be revoked.`;
 
 const DAYS = 365;
 const DIR = ['--dir <dir>', 'directory of the CAs and certificates', 'grove-tls'] as const;
-const FORCE = ['--force', 'replace existing certificates and keys; the old ones stay valid until they expire or are revoked'] as const;
+const FORCE = [
+  '--force',
+  "replace existing certificates and keys; the old ones stay valid until they expire, unless you revoke a client's",
+] as const;
 
 export function addTlsCommands(parent: Command, toAction: ToAction): void {
   const tls = parent
