@@ -62,6 +62,21 @@ describe('ACLs and authentication', () => {
     expect((await grove('acl', 'get', '-s', '/a/b/c')).out).toMatch(/^world:anyone:cdrwa\n(.+\n)*aversion +1\n/);
   });
 
+  test("acl set -R skips a znode that is deleted meanwhile, and does not overwrite a concurrent change of the root's ACL", async () => {
+    await grove('create', '-p', '/a/b/c');
+    const { tree } = fixture.server;
+    const perform = tree.perform.bind(tree);
+    let interfere = (): unknown => tree.znodes.delete('/a/b/c');
+    jest.spyOn(tree, 'perform').mockImplementation((operation, sessionId) => {
+      if (operation.type === 'setAcl') interfere();
+      return perform(operation, sessionId);
+    });
+    expect(JSON.parse((await grove('acl', 'set', '-R', '/a', 'world:anyone:ra', '--json')).out)).toEqual({ path: '/a', changed: 2 });
+    interfere = () => Object.assign(tree.znodes.get('/a') ?? {}, { aversion: 2 });
+    expect((await grove('acl', 'set', '-R', '/a', 'world:anyone:cdrwa', '-v', '1')).err).toContain('BADVERSION');
+    expect(await grove('acl', 'get', '/a')).toEqual(ok('world:anyone:ra\n'));
+  });
+
   test('whoami prints the identities as a table or as JSON', async () => {
     expect(await grove(...bob, 'whoami')).toEqual(ok('ip      127.0.0.1\ndigest  bob\n'));
     expect(JSON.parse((await grove('whoami', '--output', 'json')).out)).toEqual([{ scheme: 'ip', id: '127.0.0.1' }]);
@@ -91,7 +106,8 @@ describe('ACLs and authentication', () => {
 describe('quotas', () => {
   test('sets a quota, lists it with its usage, and removes it', async () => {
     await grove('create', '-p', '/q/n', '12345');
-    expect(await grove('quota', 'set', '/q', '-N', '10', '--bytes-soft', '100')).toEqual(ok(''));
+    expect(await grove('quota', 'set', '/q', '-N', '10')).toEqual(ok(''));
+    expect(await grove('quota', 'set', '/q', '--bytes-soft', '100')).toEqual(ok(''));
     expect(await grove('quota', 'list')).toEqual(
       ok('PATH  ZNODES  SOFT  HARD  BYTES  SOFT  HARD\n/q    2       -     10    5      100   -\n'),
     );

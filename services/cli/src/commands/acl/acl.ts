@@ -6,7 +6,7 @@ import type { Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withReader } from '../../client/znode-reader';
 import type { AtOption } from '../../client/znode-reader';
-import { CliError } from '../../errors/cli-error';
+import { CliError, hasCode } from '../../errors/cli-error';
 import { json, statTable, table } from '../../output/format';
 import { locksOut } from './lockout';
 import { walkTree } from '../../client/walk-tree';
@@ -51,7 +51,7 @@ export async function setAcl(
       if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
         throw new GroveError(ErrorCode.BADVERSION, path);
       await requireVisibleSubtree(context, client, path, options.skipHidden);
-      const changed = await setAclRecursively(client, path, acl);
+      const changed = await setAclRecursively(client, path, acl, options.version);
       if (context.output === 'json') terminal.out(json({ path, changed }));
       return;
     }
@@ -63,16 +63,21 @@ export async function setAcl(
 
 /**
  * Sets the ACL of a whole subtree and returns the number of znodes updated. Children are updated before their parents, because a parent's
- * new ACL may deny the caller access to its children.
+ * new ACL may deny the caller access to its children. `version` is the expected ACL version of the root.
  */
-async function setAclRecursively(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
+async function setAclRecursively(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>, version = -1): Promise<number> {
   const paths: string[] = [];
   await walkTree(client, path, (found) => {
-    paths.push(found.path);
+    if (found.path !== path) paths.push(found.path);
   });
   paths.sort((a, b) => b.length - a.length);
-  await Promise.all(paths.map((each) => client.setAcl(each, acl)));
-  return paths.length;
+  let changed = paths.length + 1;
+  const skipDeleted = (error: unknown): void => {
+    if (!hasCode(error, ErrorCode.NONODE)) throw error;
+    changed -= 1;
+  };
+  await Promise.all([...paths.map((each) => client.setAcl(each, acl).catch(skipDeleted)), client.setAcl(path, acl, { version })]);
+  return changed;
 }
 
 export async function whoAmI(context: Context): Promise<void> {
