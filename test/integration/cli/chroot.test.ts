@@ -211,7 +211,7 @@ test('an export under a chroot fails if the access policy can hide znodes', asyn
   const open = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', join(cluster.directory, 'unrestricted'));
   expect(open).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
   expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).not.toContain('incomplete');
-  expect(await under('', `access deny ${CHROOT}/a/hidden world:anyone read --allow-missing`)).toMatchObject({ code: 0 });
+  expect(await under('', `access deny ${CHROOT}/a/hidden world:anyone read`)).toMatchObject({ code: 0 });
   expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).toContain('incomplete');
   const directory = join(cluster.directory, 'restricted');
   const exporting = ['--chroot', CHROOT, 'export', '/a', directory];

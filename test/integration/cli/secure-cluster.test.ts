@@ -1,12 +1,14 @@
+import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '@grove/cli';
 import { describeProgram } from '@grove/cli/dist/program';
+import { digestIdentity } from '@grove/client';
 import type { Command } from 'commander';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';
 import { freePorts } from '../../cluster/ports';
-import { newDataDirectory } from '../../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 
@@ -89,9 +91,9 @@ test.each<[string, string[], RegExp, string[]]>([
   ['a grant on / to all', ['grant / world:anyone all'], /^no-isolation: .* write under \//, ['close']],
   [
     'a grant that a later denial overrides',
-    ['grant /a/b group:interns read', 'deny /a group:interns --allow-missing'],
+    ['grant /a/b group:interns read', 'deny /a group:interns'],
     /^rule-ineffective: .*overrides it/,
-    ['revoke /a/b group:interns', 'revoke /a group:interns'],
+    ['revoke /a/b group:interns', 'undeny /a group:interns'],
   ],
 ])('`grove check` names %s', async (_name, changes, finding, repairs) => {
   for (const line of changes) expect((await admin(`access ${line}`)).code).toBe(0);
@@ -142,11 +144,29 @@ test('a credential file is refused if every user can read it', async () => {
     chmodSync(authFile, mode);
     return admin(`whoami --auth-file ${authFile}`);
   };
-  const results = [await withMode(0o644), await withMode(0o600)];
+  const results = [await withMode(0o644), await withMode(0o444), await withMode(0o600)];
   replaced.restore();
   rmSync(authFile);
-  expect(results).toMatchObject([{ code: 2, err: expect.stringContaining('chmod o-r') as unknown }, { code: 0 }]);
+  expect(results).toMatchObject([{ code: 2, err: expect.stringContaining('chmod o-r') as unknown }, { code: 2 }, { code: 0 }]);
 });
+
+const canMount = spawnSync('unshare', ['-rm', 'true']).status === 0;
+(canMount ? test : test.skip)(
+  'a credential file on a read-only mount is accepted with the mode 444 (needs unshare)',
+  () => {
+    const authFile = `/tmp/grove-mounted-auth-${process.pid}`;
+    writeFileSync(authFile, 'digest:someone:secret');
+    const command = [process.execPath, join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'), 'whoami', '--auth-file', authFile];
+    const codes = [0o444, 0o644].map((mode) => {
+      chmodSync(authFile, mode);
+      const env = { PATH: process.env['PATH'], ...environment };
+      return spawnSync('unshare', ['-rm', 'sh', '-c', 'mount --bind -o ro "$0" "$0" && exec "$@"', authFile, ...command], { env }).status;
+    });
+    rmSync(authFile);
+    expect(codes).toEqual([0, 2]);
+  },
+  30_000,
+);
 
 test('the replicas load renewed certificates', async () => {
   expect((await admin('tls renew --dir DIR/tls --days 700')).code).toBe(0);
@@ -178,17 +198,54 @@ test('rules that cannot work are refused, however they are written', async () =>
     ['access apply DIR/mistake.json', 1, 'group:interns-* matches only'],
     ['access deny /keys/* user:alice', 1, 'a rule for /keys covers'],
     ['access deny /keys x509:CN=intern-*', 2, 'no wildcards'],
-    ['access deny /kyes group:interns', 1, 'nothing was changed: /kyes'],
-    ['access apply DIR/orphan.json', 1, 'nothing was changed: /teams'],
     ['access apply DIR/users.json', 1, 'nothing was changed: nobody'],
     ['access role add team group:*', 1, 'no wildcards'],
     ['access init bob', 1, 'already exists'],
   ] as const)
     expect(await admin(line)).toEqual({ code, out: '', err: expect.stringContaining(text) as unknown });
   expect((await admin('access show --json')).out).toBe(out);
-  expect(await admin('access apply DIR/orphan.json --allow-missing')).toEqual({ code: 0, out: '', err: '' });
+  expect(await admin('access apply DIR/orphan.json')).toEqual({ code: 0, out: '', err: '' });
   expect(await admin('access apply DIR/policy.json')).toEqual({ code: 0, out: '', err: '' });
 });
+
+test('a denial can precede its znode, and only `access undeny` lifts it', async () => {
+  const succeed = async (...lines: string[]): Promise<void> => {
+    for (const line of lines) expect({ line, ...(await admin(line)) }).toMatchObject({ line, code: 0 });
+  };
+  const intern = ['--tls-ca', environment['GROVE_TLS_CA'] ?? '', '--auth', 'digest:intern:secret'];
+  const who = `digest:${digestIdentity('intern', 'secret').id}`;
+  const read = async (): Promise<string> => {
+    const { out, err } = await grove(cluster.endpoints(), ...intern, 'get', '/vault/a/keys');
+    return /NOAUTH/.exec(err)?.[0] ?? out;
+  };
+  await succeed(`access grant /vault/a ${who} all`, `access deny /vault/a/keys ${who}`, 'create -p /vault/a/keys secret');
+  expect(await admin(`access revoke /vault/a/keys ${who}`)).toMatchObject({ code: 1, err: expect.stringContaining('undeny') as unknown });
+  expect(await read()).toBe('NOAUTH');
+  await succeed(`access undeny /vault/a/keys ${who}`);
+  expect(await read()).toBe('secret');
+
+  await succeed(`access grant /vault/a/keys ${who} write`, `access deny /vault/a/keys ${who} read`, `access revoke /vault/a/keys ${who}`);
+  expect(await read()).toBe('NOAUTH');
+  await succeed(`access undeny /vault/a/keys ${who}`);
+
+  for (const removal of [`access role remove interns ${who}`, 'access role remove interns']) {
+    await succeed(`access role add interns ${who}`, 'access deny /vault/a/keys role:interns read');
+    const { code, err } = await admin(removal);
+    expect([code, await read()]).toEqual([0, 'NOAUTH']);
+    await succeed(/`grove (.*)`/.exec(err)?.[1]?.replaceAll("'", '') ?? '');
+    expect(await read()).toBe('secret');
+  }
+  await succeed(`access revoke /vault/a ${who}`, 'rm -r /vault');
+}, 60_000);
+
+test('concurrent `quota set` commands each change only their own limit', async () => {
+  await admin('create /limited');
+  await Promise.all(['-N 40', '-n 30', '-B 20', '-b 10'].map((limit) => admin(`quota set /limited ${limit}`)));
+  const { out } = await admin('quota set /limited -n none --json');
+  expect(JSON.parse(out)).toMatchObject({ quota: { countHard: 40, countSoft: -1, bytesHard: 20, bytesSoft: 10 } });
+  expect((await admin('quota set /limited -N none -B none -b none')).err).toContain('grove quota remove');
+  await admin('quota remove /limited');
+}, 30_000);
 
 describe('every command, on a closed cluster with TLS', () => {
   /** The lines run in order. Each has what its output must match, and `true` if the command runs until it is interrupted. */
@@ -250,7 +307,8 @@ describe('every command, on a closed cluster with TLS', () => {
     ['access role add team user:bob'],
     ['access grant /app role:team all'],
     ['access deny /app/a role:team'],
-    ['access revoke /app/a role:team'],
+    ['access undeny /app/a role:team'],
+    ['access revoke /app role:team'],
     ['session close --user bob'],
     ['access role remove team'],
     ['access user remove bob'],

@@ -296,7 +296,7 @@ test('a subtree leaves a denial only on request', async () => {
       expect(await grove(line)).toMatchObject(failure(1, 'would not apply at /vault'));
     expect([await client.exists('/vault/old'), await client.exists('/vault-2')]).toEqual([null, null]);
     expect(await grove('cp -r /vault/keys /vault/public --ignore-denials')).toMatchObject({ code: 0 });
-    await grove(`${admin} access deny /vault/old group:interns read --allow-missing`);
+    await grove(`${admin} access deny /vault/old group:interns read`);
     expect(await grove('mv /vault/keys /vault/old')).toMatchObject({ code: 0 });
   } finally {
     await grove(`${admin} access remove --force`);

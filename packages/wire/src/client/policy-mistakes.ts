@@ -97,7 +97,7 @@ function overriddenGrant({ who, path, allow = [] }: AccessRule, denials: Readonl
   for (let at = path; allow.length > 0; at = parentOf(at)) {
     for (const subject of [who, 'world:anyone']) for (const right of denials.get(`${subject}\n${at}`) ?? []) denied.add(right);
     if (allow.every((right) => denied.has(right)))
-      return `the grant to ${shown(who)} at ${path} has no effect, because the denial at ${at} overrides it; revoke that denial, and grant only what is needed`;
+      return `the grant to ${shown(who)} at ${path} has no effect, because the denial at ${at} overrides it; lift that denial with \`grove access undeny\`, and grant only what is needed`;
     if (at.length <= 1) break;
   }
   return null;

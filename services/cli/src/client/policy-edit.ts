@@ -1,11 +1,6 @@
-import { ErrorCode, GroveError, changePolicy, readPolicy, type AccessPolicy, type GroveClient } from '@grove/client';
-import { inParallel } from '@grove/subtree';
-import { parentOf, policyMistakes } from '@grove/wire';
+import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
 import { withClient, type Context } from './context';
 import { LOGIN_HINT, CliError } from '../errors/cli-error';
-import { pathList } from '../output/path-lists';
-
-const READS_AT_A_TIME = 128;
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
@@ -27,61 +22,25 @@ export function withPolicy<T>(
   });
 }
 
-export interface RuleOptions {
-  readonly allowMissing?: boolean;
+/** Updates the policy with the fields that `change` returns. */
+export function editPolicy(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
+  return withPolicy(context, (client) => changePolicy(client, (before) => ({ ...before, ...change(before) })));
 }
 
-/** Updates the policy with the fields that `change` returns. A command that can add rules passes its options. */
-export function editPolicy(
-  context: Context,
-  change: (policy: AccessPolicy) => Partial<AccessPolicy>,
-  { allowMissing }: RuleOptions = { allowMissing: true },
-): Promise<void> {
-  const changed = (before: AccessPolicy): AccessPolicy => ({ ...before, ...change(before) });
-  return withPolicy(context, async (client) => {
-    const { policy } = await readPolicy(client);
-    const after = changed(policy);
-    await refuseOwnDenial(client, policy, after);
-    if (allowMissing !== true) await requirePaths(client, policy, after);
-    await changePolicy(client, changed);
-  });
-}
-
-/** Throws if a new denial names the caller, who is a superuser. The policy does not show the superuser of the replicas' settings. */
-async function refuseOwnDenial(client: GroveClient, before: AccessPolicy, after: AccessPolicy): Promise<void> {
+/** Like `editPolicy`, but throws if a new denial names the caller. The policy does not show the superuser of the replicas' settings. */
+export function editRules(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
   const denials = ({ rules }: AccessPolicy): AccessPolicy['rules'] => rules.filter(({ deny = [] }) => deny.length > 0);
-  const own = (await client.whoAmI()).filter(({ scheme }) => scheme === 'x509').map(({ id }) => `x509:${id}`);
-  const known = new Set(denials(before).map(({ who, path }) => `${who}\n${path}`));
-  const futile = denials(after).find(({ who, path }) => own.includes(who) && !known.has(`${who}\n${path}`));
-  if (futile !== undefined)
-    throw new CliError(`${futile.who} is your superuser certificate, which no denial restricts; give the restricted client another one`);
-}
-
-/** Throws if a new rule needs a znode that does not exist. A misspelled denial protects nothing, and a grantee cannot create a parent. */
-async function requirePaths(client: GroveClient, before: AccessPolicy, after: AccessPolicy): Promise<void> {
-  // `changePolicy` names these more specific causes.
-  if (policyMistakes(after, before).length > 0) return;
-  const known = neededPaths(before);
-  const missing: string[] = [];
-  await inParallel(
-    [...neededPaths(after)].filter((path) => !known.has(path)),
-    READS_AT_A_TIME,
-    async (path) => {
-      if ((await client.exists(path, { consistency: 'linearizable' })) === null) missing.push(path);
-    },
-  );
-  if (missing.length > 0)
-    throw new CliError(
-      `a new rule needs a znode that does not exist, so nothing was changed: ${pathList(missing.sort())}; correct the path, create it with \`grove create -p\`, or pass --allow-missing`,
-    );
-}
-
-/** Returns the denied paths, and the parents of granted paths that their grantees may not create. */
-function neededPaths({ rules }: AccessPolicy): Set<string> {
-  const grants = rules.filter(({ allow }) => allow?.includes('create') === true);
-  const creators = new Set(grants.map(({ who, path }) => `${who}\n${path}`));
-  const mayCreate = (who: string, path: string): boolean =>
-    creators.has(`${who}\n${path}`) || (path !== '/' && mayCreate(who, parentOf(path)));
-  const parents = grants.filter(({ who, path }) => !mayCreate(who, parentOf(path))).map(({ path }) => parentOf(path));
-  return new Set([...rules.flatMap(({ path, deny = [] }) => (deny.length > 0 ? path : [])), ...parents]);
+  return withPolicy(context, async (client) => {
+    const own = (await client.whoAmI()).filter(({ scheme }) => scheme === 'x509').map(({ id }) => `x509:${id}`);
+    await changePolicy(client, (before) => {
+      const after = { ...before, ...change(before) };
+      const known = new Set(denials(before).map(({ who, path }) => `${who}\n${path}`));
+      const futile = denials(after).find(({ who, path }) => own.includes(who) && !known.has(`${who}\n${path}`));
+      if (futile !== undefined)
+        throw new CliError(
+          `${futile.who} is your superuser certificate, which no denial restricts; give the restricted client another one`,
+        );
+      return after;
+    });
+  });
 }

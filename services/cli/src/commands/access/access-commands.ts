@@ -13,6 +13,7 @@ const deny = lazily(async () => (await import('./access-rules.js')).deny);
 const grant = lazily(async () => (await import('./access-rules.js')).grant);
 const removeFromRole = lazily(async () => (await import('./access-rules.js')).removeFromRole);
 const revoke = lazily(async () => (await import('./access-rules.js')).revoke);
+const undeny = lazily(async () => (await import('./access-rules.js')).undeny);
 const addUser = lazily(async () => (await import('./access-users.js')).addUser);
 const removeUser = lazily(async () => (await import('./access-users.js')).removeUser);
 const setPassword = lazily(async () => (await import('./access-users.js')).setPassword);
@@ -34,8 +35,9 @@ An identity is one of:
 
 Permissions are "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
 
-A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
-is denied. The znode's own ACL must also allow the operation. Paths and identities have no wildcards.`;
+A rule applies to its path and all descendants, which need not exist yet. A deny rule overrides every grant, and
+anything not granted is denied. The znode's own ACL must also allow the operation. Paths and identities have no
+wildcards.`;
 
 const accessHelp = `${identityHelp}
 
@@ -65,7 +67,6 @@ The file uses the format that "grove access show --json" prints. Users and revok
 
 const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;
 const allowShort = ['--allow-short-password', 'accept a password of fewer than 16 characters'] as const;
-const allowMissing = ['--allow-missing', 'accept a denied path, or the parent of a granted path, that does not exist yet'] as const;
 const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
 
 export function addAccessCommands(parent: Command, toAction: ToAction): void {
@@ -86,13 +87,20 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .option(...allowShort)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
-  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant)
-    .option(...allowMissing)
-    .addHelpText('after', identityHelp);
-  add(access, 'deny <path> <identity> [permissions]', 'deny permissions (default: all) on a subtree, overriding any grant', deny)
-    .option(...allowMissing)
-    .addHelpText('after', identityHelp);
-  add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
+  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', identityHelp);
+  add(
+    access,
+    'deny <path> <identity> [permissions]',
+    'deny permissions (default: all) on a subtree, overriding any grant',
+    deny,
+  ).addHelpText('after', identityHelp);
+  add(
+    access,
+    'revoke <path> <identity> [permissions]',
+    'remove granted permissions (default: all) at a path; never lifts a denial',
+    revoke,
+  );
+  add(access, 'undeny <path> <identity> [permissions]', 'lift the denial of permissions (default: all) at a path', undeny);
   add(
     access,
     'close',
@@ -102,13 +110,18 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
     new Argument('<state>').choices(['on', 'off']),
   );
-  add(access, 'apply <file>', 'atomically replace all roles and rules with those in a JSON file (use - for stdin)', applyPolicy)
-    .option('--allow-missing', 'accept rules for znodes that do not exist yet, and listed users that do not exist')
-    .addHelpText('after', applyHelp);
-  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
-    '--force',
-    'confirm that you want to delete the policy and all users',
-  );
+  add(
+    access,
+    'apply <file>',
+    'atomically replace all roles and rules with those in a JSON file (use - for stdin)',
+    applyPolicy,
+  ).addHelpText('after', applyHelp);
+  add(
+    access,
+    'remove',
+    'open the cluster to every client: delete the access policy and all users, leaving only znode ACLs in effect',
+    removePolicy,
+  ).option('--force', 'confirm that you want to delete the policy and all users');
 
   const user = access.command('user').description('manage users that authenticate with a password');
   add(user, 'add <name>', 'create a user', addUser)
@@ -128,7 +141,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(
     role,
     'remove <name> [identity...]',
-    'remove members from a role; if no members are given, delete the role and its rules',
+    "remove members from a role, or delete the role and its rules if none are given; former members keep the role's denials",
     removeFromRole,
   );
 }

@@ -4,7 +4,7 @@ import { bytesOfFile, type Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
-import { editPolicy, withPolicy, type RuleOptions } from '../../client/policy-edit';
+import { editPolicy, editRules, withPolicy } from '../../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
 
@@ -88,20 +88,20 @@ export async function showPolicy(context: Context): Promise<void> {
   }
 }
 
-export async function applyPolicy(context: Context, file: string, options: RuleOptions): Promise<void> {
+export async function applyPolicy(context: Context, file: string): Promise<void> {
   const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
   const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [], revoked: undefined } : value);
   if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
   const listed = userNamesIn(value, file);
   const change = ({ users }: AccessPolicy): AccessPolicy => {
     const absent = listed.filter((name) => !users.some((user) => user.name === name)).join(', ');
-    if (absent !== '' && options.allowMissing !== true)
+    if (absent !== '')
       throw new CliError(
-        `${file} lists users that do not exist, so nothing was changed: ${absent}; add them with \`grove access user add\`, or pass --allow-missing`,
+        `${file} lists users that do not exist, so nothing was changed: ${absent}; add them with \`grove access user add\`, or remove them from the file`,
       );
     return { ...parsed, users };
   };
-  await editPolicy(context, change, options);
+  await editRules(context, change);
 }
 
 /**
@@ -116,7 +116,10 @@ function userNamesIn(policy: unknown, file: string): string[] {
 }
 
 export function closeAccess(context: Context): Promise<void> {
-  return editPolicy(context, ({ rules }) => ({ anonymous: false, rules: withoutRights(rules, '/', ANYONE, rightNames, []) }));
+  return editPolicy(context, ({ rules }) => ({
+    anonymous: false,
+    rules: withoutRights(rules, { path: '/', who: ANYONE, effect: 'allow', rights: rightNames }),
+  }));
 }
 
 export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<void> {
@@ -126,7 +129,7 @@ export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<vo
 export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
   if (force !== true)
     throw usageError(
-      'this deletes all users, roles, rules and certificate revocations, leaving only znode ACLs in effect; add --force to confirm',
+      'this opens the cluster to every client, including denied and revoked ones, and leaves only znode ACLs in effect; add --force to confirm',
     );
   await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
 }

@@ -1,57 +1,64 @@
-import { rightNames, type AccessRule, type RightName } from '@grove/wire';
-import { checkPath, type Context } from '../../client/context';
+import { ADMIN_ROLE, identityMistake, rightNames, type AccessRule, type RightName } from '@grove/wire';
+import { checkPath, withClient, type Context } from '../../client/context';
+import { editPolicy, editRules } from '../../client/policy-edit';
 import { CliError, usageError } from '../../errors/cli-error';
-import { editPolicy, type RuleOptions } from '../../client/policy-edit';
+import { commandLine } from '../../output/command-line';
 
-export const grant = ruleAdder('allow');
-export const deny = ruleAdder('deny');
+type Effect = 'allow' | 'deny';
 
-function ruleAdder(effect: 'allow' | 'deny') {
-  return (context: Context, path: string, identity: string, text = 'all', options: RuleOptions = {}): Promise<void> => {
-    checkPath(path);
-    checkIdentity(identity);
-    const permissions = parsePermissions(text);
-    return editPolicy(
-      context,
-      ({ rules }) => {
-        const before = rules.find((rule) => rule.path === path && rule.who === identity);
-        const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
-        return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
-      },
-      options,
-    );
+/** The permissions that one identity is granted or denied at one path. */
+interface RulePart {
+  readonly path: string;
+  readonly who: string;
+  readonly effect: Effect;
+  readonly rights: readonly RightName[];
+}
+
+export function grant(context: Context, path: string, identity: string, text: string): Promise<void> {
+  const part = parsePart('allow', path, identity, text);
+  return editRules(context, ({ rules }) => ({ rules: withRights(rules, part) }));
+}
+
+export async function deny(context: Context, path: string, identity: string, text = 'all'): Promise<void> {
+  const part = parsePart('deny', path, identity, text);
+  await editRules(context, ({ rules }) => ({ rules: withRights(rules, part) }));
+  if (context.terminal.showsHints && (await withClient(context, (client) => client.exists(path))) === null)
+    context.terminal.hint(`${path} does not exist yet; the denial applies to it from its creation`);
+}
+
+export const revoke = ruleRemover('allow');
+export const undeny = ruleRemover('deny');
+
+function ruleRemover(effect: Effect) {
+  return (context: Context, path: string, identity: string, text = 'all'): Promise<void> => {
+    const part = parsePart(effect, path, identity, text);
+    return editPolicy(context, ({ rules }) => {
+      const has = (kind: Effect): boolean =>
+        rules.some((rule) => rule.path === path && rule.who === identity && part.rights.some((right) => rule[kind]?.includes(right)));
+      if (has(effect)) return { rules: withoutRights(rules, part) };
+      if (effect === 'deny')
+        throw new CliError(`no rule at ${path} denies these permissions to ${identity}; list the rules with \`grove access show\``);
+      const remedy = has('deny')
+        ? 'they are denied there, and only `grove access undeny` lifts a denial'
+        : 'to override a grant that is inherited from a parent path or a role, use `grove access deny`';
+      throw new CliError(`no rule at ${path} grants these permissions to ${identity}; ${remedy}`);
+    });
   };
 }
 
-export function revoke(context: Context, path: string, identity: string, text = 'all'): Promise<void> {
-  const permissions = parsePermissions(text);
-  return editPolicy(context, ({ rules }) => {
-    const left = withoutRights(rules, checkPath(path), identity, permissions, permissions);
-    const count = (all: readonly AccessRule[]): number => all.flatMap(({ allow = [], deny = [] }) => [...allow, ...deny]).length;
-    if (count(left) === count(rules)) {
-      throw new CliError(
-        `no rule at ${path} has these permissions for ${identity}; to override a grant that is inherited from a parent path or a role, use \`grove access deny\``,
-      );
-    }
-    return { rules: left };
-  });
+function withRights(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
+  const before = rules.find((rule) => rule.path === path && rule.who === who);
+  const joined = rightNames.filter((right) => rights.includes(right) || before?.[effect]?.includes(right));
+  return [...rules.filter((rule) => rule !== before), { ...before, path, who, [effect]: joined }];
 }
 
-/** Removes permissions from a rule, and drops the rule if it becomes empty. */
-export function withoutRights(
-  rules: readonly AccessRule[],
-  path: string,
-  identity: string,
-  allowed: readonly RightName[],
-  denied: readonly RightName[],
-): AccessRule[] {
+/** Drops a rule that becomes empty. */
+export function withoutRights(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
   return rules.flatMap((rule) => {
-    if (rule.path !== path || rule.who !== identity) return [rule];
-    const allow = (rule.allow ?? []).filter((right) => !allowed.includes(right));
-    const deny = (rule.deny ?? []).filter((right) => !denied.includes(right));
-    return allow.length + deny.length === 0
-      ? []
-      : [{ path, who: identity, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
+    if (rule.path !== path || rule.who !== who) return [rule];
+    const left = (kind: Effect): RightName[] => (rule[kind] ?? []).filter((right) => kind !== effect || !rights.includes(right));
+    const [allow, deny] = [left('allow'), left('deny')];
+    return allow.length + deny.length === 0 ? [] : [{ path, who, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
   });
 }
 
@@ -65,16 +72,38 @@ export function addToRole(context: Context, name: string, members: readonly stri
   });
 }
 
-export function removeFromRole(context: Context, name: string, members: readonly string[]): Promise<void> {
-  return editPolicy(context, ({ roles, rules }) => {
+/** Removes members, or the whole role. The role's denials become rules of the former members, so that none of them gains access. */
+export async function removeFromRole(context: Context, name: string, members: readonly string[]): Promise<void> {
+  let kept: RulePart[] = [];
+  await editPolicy(context, ({ roles, rules }) => {
     const role = roles.find((each) => each.name === name);
     if (role === undefined) throw new CliError(`role ${name} does not exist; list the roles with \`grove access show\``);
     const nonMember = members.find((member) => !role.members.includes(member));
     if (nonMember !== undefined) throw new CliError(`${nonMember} is not a member of ${name}`);
-    const others = roles.filter((each) => each !== role);
-    if (members.length === 0) return { roles: others, rules: rules.filter(({ who }) => who !== `role:${name}`) };
-    return { roles: [...others, { name, members: role.members.filter((member) => !members.includes(member)) }] };
+    const isWhole = members.length === 0;
+    const admins = roles.find((each) => each.name === ADMIN_ROLE)?.members ?? [];
+    // A denial for an administrator, or for an identity that no client can have, has no effect and would be refused.
+    const restricted = (isWhole ? role.members : members).filter((who) => !admins.includes(who) && identityMistake(who) === null);
+    const own = new Set(rules.filter(({ who }) => who === `role:${name}`));
+    kept = [...own].flatMap(({ path, deny: rights = [] }) =>
+      rights.length === 0 ? [] : restricted.map((who): RulePart => ({ path, who, effect: 'deny', rights })),
+    );
+    const left = isWhole ? [] : [{ name, members: role.members.filter((member) => !members.includes(member)) }];
+    return {
+      roles: [...roles.filter((each) => each !== role), ...left],
+      rules: kept.reduce(withRights, isWhole ? rules.filter((rule) => !own.has(rule)) : rules),
+    };
   });
+  for (const { path, who, rights } of kept)
+    context.terminal.note(
+      `${who} keeps the role's denial at ${path}; to lift it, run \`${commandLine(['grove', 'access', 'undeny', path, who, rights.join()])}\``,
+    );
+}
+
+function parsePart(effect: Effect, path: string, who: string, permissions: string): RulePart {
+  checkPath(path);
+  checkIdentity(who);
+  return { path, who, effect, rights: parsePermissions(permissions) };
 }
 
 function checkIdentity(identity: string): void {
