@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { constants, createReadStream } from 'node:fs';
+import { constants, createReadStream, type Stats } from 'node:fs';
 import { access, lchown, mkdir, open, readFile, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isFenceName, isServerFileName } from '../files/file-names';
@@ -76,10 +76,16 @@ export class ServerDirectories {
         for (const file of [upload, draft, fence]) await rm(file, { force: true });
         return sync(this.logs);
       case 'upload':
-        return writeAt(upload, change.offset, change.bytes);
+        return writeAt(upload, change.offset, change.bytes, await this.existingSnapshot());
       case 'install':
         return this.install(fence, upload, change.zxid, change.sha256);
     }
+  }
+
+  /** Returns the attributes of one of the server's snapshots. A new snapshot must not be readable by more users than that one. */
+  private async existingSnapshot(): Promise<Stats | null> {
+    const name = (await readdir(this.snapshots)).find((each) => each.startsWith('snapshot.'));
+    return name === undefined ? null : nullIfMissing(stat(join(this.snapshots, name)));
   }
 
   private async install(fence: string, upload: string, zxid: number, sha256: string): Promise<void> {
@@ -132,20 +138,22 @@ async function moveAside(directory: string, target: string): Promise<void> {
   await sync(directory);
 }
 
-async function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void> {
-  const file = await open(path, constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW);
+/** A new file gets the owner of `model`, and at most its permissions. */
+async function writeAt(path: string, offset: number, bytes: Uint8Array, model: Stats | null = null): Promise<void> {
+  const mode = ((model?.mode ?? 0o666) & 0o666) | 0o600;
+  const file = await open(path, constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW, mode);
   try {
     for (let done = 0; done < bytes.length;) done += (await file.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
   } finally {
     await file.close();
   }
-  await adopt(path);
+  await adopt(path, model);
 }
 
-/** Gives a file that root has created to the owner of its directory, which is ZooKeeper's user. */
-async function adopt(path: string): Promise<void> {
+/** Gives a file that root has created to ZooKeeper's user, who owns `model` or else the file's directory. */
+async function adopt(path: string, model: Stats | null = null): Promise<void> {
   if (process.getuid?.() !== 0) return;
-  const { uid, gid } = await stat(dirname(path));
+  const { uid, gid } = model ?? (await stat(dirname(path)));
   await lchown(path, uid, gid);
 }
 

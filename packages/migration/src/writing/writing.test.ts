@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newFenceName } from '../files/file-names';
@@ -20,6 +20,7 @@ async function fencedServer() {
   const ensemble = new FakeEnsemble({ directory: mkdtempSync(join(root, 'ensemble-')) });
   ensemble.write([{ type: 'create', path: '/old' }]);
   const [dataDir = ''] = ensemble.dataDirs;
+  chmodSync(join(dataDir, 'version-2', 'snapshot.0'), 0o600);
   const files = await localServerFiles({ dataDir });
   const directories = new ServerDirectories(files);
   const fence = { name: newFenceName(), clusterId: 'c1' };
@@ -63,6 +64,12 @@ test('an installed snapshot replaces the old files and has every field, also if 
   const comparable = (znode: (typeof znodes)[number] | null) =>
     znode && { ...znode, data: znode.data && Buffer.from(znode.data).toString('hex') };
   expect(znodes.map(({ path }) => comparable(state.znode(path)))).toEqual(znodes.map(comparable));
+});
+
+test('an installed snapshot is as private as the one that it replaces', async () => {
+  const { directories, install, directory } = await fencedServer();
+  await directories.apply(install);
+  expect(statSync(join(directory, 'snapshot.90000004d')).mode & 0o777).toBe(0o600);
 });
 
 test('nothing is installed from a corrupted upload, or without the fence', async () => {
