@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { connect } from '@grove/client';
 import { StateImporter } from '@grove/client/dist/state-importer';
 import { importedZnode } from '@grove/engine/dist/testing/import-batches';
 import type { ImportBatch } from '@grove/wire';
@@ -9,6 +10,7 @@ import type { CommandResult } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { newDataDirectory } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
+import { UnaryClient } from '../../cluster/unary-client';
 import { pause } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { untilBackedUp } from './backup-age';
@@ -98,6 +100,27 @@ afterAll(async () => {
 
 describe('after a return', () => {
   test.each(['beforeImport', 'duringImport', 'afterReturn'] as const)('the moment %s is refused', (name) => expectRefused(at[name]));
+
+  test('P9 linearizable reads and sync fail through gRPC, HTTP and the CLI, and local reads are served', async () => {
+    const cause = 'ZooKeeper is authoritative since grove migrate back';
+    const client = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
+    const unary = new UnaryClient(cluster.endpoint(1));
+    try {
+      await expect(client.getData('/app', { consistency: 'linearizable' })).rejects.toThrow(cause);
+      await expect(unary.getData('/app', { consistency: 'CONSISTENCY_LINEARIZABLE' })).rejects.toThrow(cause);
+      await expect(unary.sync()).rejects.toThrow(cause);
+      expect((await client.getData('/app')).text).toBe('on Grove');
+    } finally {
+      unary.close();
+      await client.close();
+    }
+    const node = `http://${cluster.endpoint(1)}/v1/nodes/app`;
+    const response = await fetch(node);
+    expect([response.status, await response.text()]).toEqual([503, expect.stringContaining(cause)]);
+    expect(await (await fetch(`${node}?stale`)).text()).toBe('on Grove');
+    for (const args of [['sync'], ['export', '/app', join(directory, 'outdated')]])
+      expect(await grove(...args)).toMatchObject({ code: 1, out: '', err: expect.stringContaining(cause) as string });
+  });
 
   test('a moment at which Grove was authoritative is served', () => expectValue(at.onGrove, 'on Grove'));
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { importedSecretHash } from '@grove/tree';
-import { ErrorCode, IMPORT_SOURCE_ZXID_MAX, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
+import { ErrorCode, IMPORT_SOURCE_ZXID_MAX, POLICY_PATH, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { ImportBatch, ImportChange } from '@grove/wire';
 import type { SessionResult } from '../api';
 import type { EngineOptions } from '../options';
@@ -64,7 +64,7 @@ class Importing {
   exists(path: string): boolean {
     let code: number | undefined;
     const operation = encodeOperation({ type: 'exists', path, watch: false });
-    this.leader.engine?.call({ operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: true, minZxid: 0 }, (answer) => {
+    this.leader.engine?.call({ operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0 }, (answer) => {
       code = decodeUnaryAnswer('exists', answer)?.code;
     });
     this.cluster.clock.until(() => code !== undefined);
@@ -314,4 +314,47 @@ test('a Watch stream that waits for a lagging replica to apply the import starts
   cluster.heal();
   cluster.clock.until(() => send.mock.calls.length + end.mock.calls.length > 0);
   expect(end).not.toHaveBeenCalled();
+});
+
+test('P9 nothing that promises the latest state is served while ZooKeeper is authoritative', () => {
+  const run = new Importing();
+  const { cluster, follower } = run;
+  const read = { type: 'getData', path: '/a', watch: false } as const;
+  const sync = { type: 'sync', path: '/' } as const;
+  const expectOutcome = (code: number, message: string): void => {
+    const outcomes: { code?: number | undefined; message?: string | undefined }[] = [];
+    for (const operation of [read, sync]) {
+      const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: NO_BYTES, linearizable: true, minZxid: 0 };
+      follower.engine?.call(call, (answer) => outcomes.push(decodeUnaryAnswer(operation.type, answer) ?? {}));
+    }
+    const watch = follower.engine?.openWatch(
+      { path: '/a', recursive: false, startCursor: NO_BYTES, types: [], minZxid: 0, linearizable: true },
+      {
+        send: () => outcomes.push({ code: ErrorCode.OK, message: '' }),
+        backlogBytes: () => 0,
+        end: (endCode, endMessage) => outcomes.push({ code: endCode, message: endMessage }),
+      },
+    );
+    cluster.release();
+    cluster.clock.until(() => outcomes.length === 3);
+    watch?.cancel();
+    const client = new TestClient(cluster).open(follower.id);
+    outcomes.push(client.do(read, { linearizable: true }), client.do(sync));
+    expect(outcomes).toMatchObject(Array.from({ length: 5 }, () => ({ code, message: expect.stringContaining(message) as string })));
+    expect(client.do(read).code).toBe(ErrorCode.OK);
+    expect(client.do({ ...read, path: POLICY_PATH }, { linearizable: true }).code).toBe(ErrorCode.NONODE);
+  };
+  run.send([importedZnode('/a', 5)]);
+  expectOutcome(ErrorCode.NOTREADONLY, 'ZooKeeper is authoritative until the migration has finished');
+  run.send([], { finish: true, lastSourceZxid: SOURCE_ZXID });
+  expectOutcome(ErrorCode.OK, '');
+  const back = { runId: 8, sourceZxid: 0 };
+  run.send([], { ...back, sequence: 1, exportStep: 'claim' });
+  run.send([], { ...back, sequence: 2, exportStep: 'freeze' });
+  expectOutcome(ErrorCode.OK, '');
+  // The reads arrive before the follower has received the handover.
+  cluster.hold('append', 0, follower.id);
+  run.send([], { ...back, sequence: 3, exportStep: 'handOver', lastSourceZxid: 16 * EPOCH });
+  expect(follower.engine?.importPhase).toBe('exporting');
+  expectOutcome(ErrorCode.NOTREADONLY, 'ZooKeeper is authoritative since grove migrate back');
 });

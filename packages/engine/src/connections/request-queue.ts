@@ -1,7 +1,7 @@
 import type { Refusal } from '../admission/admission';
 
-/** The kind of request in a queue slot. */
-export const QueuedKind = { write: 0, read: 1, linearizable: 2, failure: 3 } as const;
+/** The kind of request in a queue slot. `catchingUp` is a local read that waits like a linearizable one. */
+export const QueuedKind = { write: 0, read: 1, linearizable: 2, failure: 3, catchingUp: 4 } as const;
 export type QueuedKindNumber = (typeof QueuedKind)[keyof typeof QueuedKind];
 
 /**

@@ -2,6 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import { REQUEST_MEMORY_FULL } from '../admission/admission';
 import type { Context } from '../context';
+import { outdatedReadRefusal } from '../reads/outdated-state';
 import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
 import type { WaitingReader } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
@@ -62,13 +63,10 @@ export class SessionReads implements WaitingReader {
       this.fail(request.id, refusal.code, refusal.message);
       return;
     }
+    const isLinearizable = field === OperationField.sync || request.consistency === 2;
     // A local read at a stale replica waits like a linearizable one, which bounds its staleness (P13).
-    if (
-      field === OperationField.sync ||
-      request.consistency === 2 ||
-      (!this.context.lease.allowsLocalReadsInTurn() && this.connection.isLive)
-    ) {
-      const ticket = this.enqueue(QueuedKind.linearizable, frame, request);
+    if (isLinearizable || (!this.context.lease.allowsLocalReadsInTurn() && this.connection.isLive)) {
+      const ticket = this.enqueue(isLinearizable ? QueuedKind.linearizable : QueuedKind.catchingUp, frame, request);
       // Request the read index now, so that this wait overlaps with the wait for earlier writes.
       if (ticket !== null) this.readyWhenLinearizable(ticket);
       return;
@@ -162,7 +160,7 @@ export class SessionReads implements WaitingReader {
       // does not see that write.
       if (!all && !this.executor.isSettingWatches && this.isFull()) break;
       const isReady = all || this.queue.headReady();
-      if (kind === QueuedKind.linearizable && !isReady) break;
+      if (kind !== QueuedKind.read && !isReady) break;
       if (detail > tree.appliedZxid) {
         if (!isReady) {
           this.waitFor(detail);
@@ -199,6 +197,11 @@ export class SessionReads implements WaitingReader {
       reads += 1;
       if (isRefused) this.sendFailure(id, ErrorCode.THROTTLEDOP, TOO_MANY_BLOCKING_READS);
       else if (!isBehindSetWatches) {
+        const outdated = kind === QueuedKind.linearizable ? outdatedReadRefusal(tree, field, frame, start, end) : null;
+        if (outdated !== null) {
+          this.sendFailure(id, outdated.code, outdated.message);
+          continue;
+        }
         const work = this.read(id, field, frame, start, end);
         if (all) workBeforeWrite += work;
         if (all || this.blocksApply) this.blockingAllowance.spend(work);
@@ -218,7 +221,7 @@ export class SessionReads implements WaitingReader {
     const ms = this.context.nowMs() - this.waitingSinceMs;
     if (ms < slow.slowMs) return;
     const { sessionId, caller } = this.connection;
-    const waitedFor = kind === QueuedKind.linearizable ? 'leader' : minZxid > 0 ? 'state' : 'queue';
+    const waitedFor = kind !== QueuedKind.read ? 'leader' : minZxid > 0 ? 'state' : 'queue';
     slow.read({ field, frame, start, end, sessionId, caller, ms, waitedFor });
   }
 

@@ -9,6 +9,7 @@ import { withSessionIdentities } from '../fairness/identity-name';
 import { slotsOf } from '../fairness/identity-share';
 import type { IdentityShare } from '../fairness/identity-share';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
+import { outdatedReadRefusal, outdatedRefusal } from '../reads/outdated-state';
 import { readWork } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
 import { explained, failedAnswer } from '../responses/failed-answer';
@@ -201,6 +202,8 @@ export class UnaryCalls {
         }
         const caller: ReadCaller = { sessionId: call.sessionId, identities };
         this.withinReadBudget(share.name, fail, () => {
+          const outdated = call.linearizable ? outdatedReadRefusal(context.tree, field, call.operation, 0, call.operation.length) : null;
+          if (outdated !== null) return fail(outdated.code, outdated.message);
           const { readOutcome } = this;
           context.tree.read(call.operation, 0, call.operation.length, readOutcome, caller);
           context.readBudget.spend(readWork(readOutcome.rows, readOutcome.answer.length));
@@ -212,7 +215,9 @@ export class UnaryCalls {
     }
     if (field === OperationField.sync) {
       this.whenFresh({ ...call, linearizable: true }, fail, () => {
-        done(emptyAnswer(context.tree.appliedZxid, OperationField.sync));
+        const outdated = outdatedRefusal(context.tree);
+        if (outdated !== null) fail(outdated.code, outdated.message);
+        else done(emptyAnswer(context.tree.appliedZxid, OperationField.sync));
       });
       return;
     }

@@ -7,6 +7,7 @@ import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import type { MissedWatch } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
+import { outdatedRefusal } from '../reads/outdated-state';
 import { eventTypeFor } from './change-events';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
 import type { ReplayClient } from './disk-replay';
@@ -83,6 +84,8 @@ export class WatchStream implements ReplayClient {
       return this.fail(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${requiredZxid}, from which this watch must start`);
     if (reader.sessionId !== 0 && !this.hasSessionSecret)
       return this.fail(ErrorCode.SESSIONEXPIRED, 'session not found, or wrong session secret');
+    const outdated = call.linearizable === true ? outdatedRefusal(tree) : null;
+    if (outdated !== null) return this.fail(outdated.code, outdated.message);
     if (call.initialState === true) this.mirror = new SubtreeMirror(tree, call, reader, this);
     if (!this.authorize()) return;
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
