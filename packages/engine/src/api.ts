@@ -40,6 +40,19 @@ export interface Caller {
   readonly authenticated?: readonly string[];
   /** The unvalidated value of the call's `grove-cluster-id` header. The front end checks it before the call reaches the engine. */
   readonly expectedClusterId?: string;
+  /** Set for a call with a single request, so that a replica that has stalled can drop its writes. */
+  readonly presence?: Presence;
+}
+
+/** Shows whether the client of one call may have given it up. The front end updates it. */
+export interface Presence {
+  /** When the front end began to read the call, on the engine's clock. */
+  readonly sinceMs: number;
+  /**
+   * True once the call was cancelled, has passed its deadline, or its client has closed its side of the connection. In the last case, the
+   * client may still wait for the response.
+   */
+  hasLeft: boolean;
 }
 
 /** A credential as sent by a client: `user:password` for the `digest` and `password` schemes, or a token for `bearer`. */
@@ -401,6 +414,8 @@ export interface EngineApi extends PeerEvents {
   /** The cluster ID, a UUID. Empty until this replica has applied the entry that sets it. */
   readonly clusterId: string;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
+  /** Reports that another process, which reads the clients' connections, has just resumed after a stall. */
+  onFrontEndStalled(): void;
   openSession(
     timeoutMs: number,
     done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,

@@ -51,6 +51,7 @@ import { Forwarder } from './log/forwarder';
 import { LogClock } from './log/log-clock';
 import { Proposer } from './log/proposer';
 import { SlowRequests } from './log/slow-requests';
+import { StallGuard } from './log/stall-guard';
 import { VoterClocks } from './log/voter-clocks';
 import { LocalPurge } from './maintenance/local-purge';
 import { QuotaWarnings } from './maintenance/quota-warnings';
@@ -149,6 +150,7 @@ export class Context {
   // The log.
   readonly blockTimes = new BlockTimes();
   readonly slow = new SlowRequests(this);
+  readonly stalls = new StallGuard(this);
   readonly forwarder = new Forwarder(this);
   readonly voterClocks = new VoterClocks(this);
   readonly logClock = new LogClock(this);

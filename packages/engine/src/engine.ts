@@ -267,6 +267,10 @@ export class Engine implements EngineApi {
     done(failedAnswer(0, ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS));
   }
 
+  onFrontEndStalled(): void {
+    this.context?.stalls.onFrontEndStalled();
+  }
+
   openSession(
     timeoutMs: number,
     done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,

@@ -43,9 +43,6 @@ export interface RecipeServicePorts {
 
 /** Returns a copy of the `CallerAuth` in which the credentials are replaced by the identities that `engine.authenticate` verified. */
 export function asAuthenticated({ caller }: CallerAuth, authenticated: readonly string[]): CallerAuth {
-  const { identities = [], address, name } = caller ?? {};
-  return {
-    caller: { identities, ...(address !== undefined && { address }), ...(name !== undefined && { name }), authenticated },
-    credentials: [],
-  };
+  const { authorization: _verified, ...connection } = caller ?? { identities: [] };
+  return { caller: { ...connection, authenticated }, credentials: [] };
 }

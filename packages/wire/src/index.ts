@@ -24,7 +24,7 @@ export * from './client/remedies';
 export * from './peer/block-body';
 export type { DigestSamples } from './peer/digest-samples';
 export type { PeerProgress } from './peer/peer-progress';
-export { EntryGroupBuilder, EntryKind, firstOperationOf, withOriginEpoch, readGroupHeader } from './peer/log-entry';
+export { EntryGroupBuilder, EntryKind, firstOperationOf, withNoops, withOriginEpoch, readGroupHeader } from './peer/log-entry';
 export type { EntryFields, EntryView, GroupHeader, Origin } from './peer/log-entry';
 export { encodeSessionAttached, encodeSessionAuthenticated, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
 export { decodeSilentSessions, encodeSilentSessions, encodeZnodesReaped } from './peer/log-payload';

@@ -350,7 +350,8 @@ export class Replica {
     const refused = metrics.refusalCounter('client');
     const addressLimit = new AddressLimit(configuration.client.addressConnectionsMax, '--client-address-connections-max', logger);
     if (configuration.client.workers === 0) return clientPort(configuration, plaintext, refused, addressLimit);
-    return new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintext, refused, addressLimit);
+    const onFailure = (error: Error): void => this.fatal('cannot serve clients', error);
+    return new WorkerPool(configuration, logger, onFailure, plaintext, refused, addressLimit, () => this.engine?.onFrontEndStalled());
   }
 
   private async answerHttp(path: string): Promise<Reply | null> {

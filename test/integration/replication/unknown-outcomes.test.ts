@@ -1,17 +1,96 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { connect, writeOnce } from '@grove/client';
 import { connectRecipes } from '@grove/recipes';
+import { grove } from '../../cluster/grove-command';
+import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
-import { until } from '../../cluster/until';
+import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const GIVE_UP_MS = 500;
 
-test('a write that was given up at a frozen follower does not overwrite a later write', async () => {
+/** Gives up a write through each front end while the processes are frozen, writes again at the leader, and thaws the processes. */
+async function expectAbandonedWritesDropped(cluster: GroveCluster, follower: number, pids: readonly number[], root: string): Promise<void> {
+  const [healthy, endpoint] = [cluster.endpoint(await cluster.leader()), cluster.endpoint(follower)];
+  const client = await connect({ endpoints: healthy });
+  const frozen = new UnaryClient(endpoint);
+  const paths = ['http', 'json', 'grpc', 'cli', 'half-closed'].map((name) => `${root}/${name}`);
+  for (const path of [...paths, `${root}/queue`]) await client.put(path, 'initial', { parents: true });
+  const request = (method: string, target: string, body: string, signal: AbortSignal | null = AbortSignal.timeout(GIVE_UP_MS)) =>
+    fetch(`http://${endpoint}${target}`, { method, body, signal, headers: { 'content-type': 'application/json' } });
+  const env = { ...process.env, HOME: join(cluster.dataDirectory(follower), '..') };
+  const shell = spawn(process.execPath, [GROVE, '--endpoints', endpoint, 'shell'], { env });
+  const signalAll = (signal: NodeJS.Signals): void => pids.forEach((pid) => process.kill(pid, signal));
+  try {
+    shell.stdin.write(`create ${root}/shell\n`);
+    await until('the shell has a session', 20_000, async () => (await client.exists(`${root}/shell`)) !== null);
+    await frozen.sync();
+    signalAll('SIGSTOP');
+    const old = Buffer.from('old');
+    const { hostname, port } = new URL(`http://${endpoint}`);
+    const halfClosed = text(
+      createConnection(Number(port), hostname).end(`PUT /v1/nodes${root}/half-closed HTTP/1.1\r\nhost: a\r\ncontent-length: 3\r\n\r\nold`),
+    );
+    const waiting = request('PUT', `/v1/nodes${root}/waiting`, 'waited', null);
+    shell.stdin.write(`set ${root}/cli old\n`);
+    const item = { path: `${root}/queue`, id: randomBytes(16).toString('base64') };
+    const givenUp = await Promise.allSettled([
+      request('PUT', `/v1/nodes${root}/http`, 'old'),
+      request('POST', '/grove.v1.CoordinationService/Put', JSON.stringify({ path: `${root}/json`, data: old.toString('base64') })),
+      request('POST', '/grove.v1.RecipeService/PutItem', JSON.stringify(item)),
+      frozen.call('Put', { path: `${root}/grpc`, data: old }, GIVE_UP_MS),
+    ]);
+    expect(givenUp.filter(({ status }) => status === 'fulfilled')).toEqual([]);
+    shell.kill('SIGKILL');
+    for (const path of paths) expect((await grove([healthy], 'set', path, 'new')).code).toBe(0);
+    // A shorter freeze does not count as a stall.
+    await pause(GIVE_UP_MS);
+
+    signalAll('SIGCONT');
+    expect((await waiting).status).toBe(201);
+    const refusal = await halfClosed;
+    // This call follows the abandoned ones through the JSON thread and the log.
+    const later = await request(
+      'POST',
+      '/grove.v1.RecipeService/PutItem',
+      JSON.stringify({ ...item, path: `${root}/later`, id: randomBytes(16).toString('base64') }),
+      null,
+    );
+    expect(later.status).toBe(200);
+    await client.sync();
+    const stored = await Promise.all([...paths, `${root}/queue`].map((path) => client.getData(path)));
+    expect(stored.map(({ text: value, stat }) => [value, stat.numChildren])).toEqual([...paths.map(() => ['new', 0]), ['initial', 0]]);
+    expect(refusal).toMatch(/^HTTP.1.1 503 .*the write was not applied/s);
+  } finally {
+    signalAll('SIGCONT');
+    shell.kill('SIGKILL');
+    frozen.close();
+    await client.close();
+  }
+}
+
+test('P8 a follower that was frozen drops the writes whose callers have gone, with and without client workers', async () => {
+  await withCluster({ name: 'abandoned-writes', stableLeader: true }, async (cluster) => {
+    const follower = await cluster.follower();
+    await expectAbandonedWritesDropped(cluster, follower, [cluster.pid(follower)], '/direct');
+    await cluster.kill(follower);
+    cluster.startReplica(follower, undefined, { 'client-workers': 1 });
+    await cluster.waitReady();
+    const pid = cluster.pid(follower);
+    const workers = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
+    await expectAbandonedWritesDropped(cluster, follower, [pid], '/replica');
+    await expectAbandonedWritesDropped(cluster, follower, workers, '/worker');
+  });
+}, 120_000);
+
+test('a write with a request ID, a condition or a session does not overwrite a later write, however late it is forwarded', async () => {
   await withCluster({ name: 'unknown-outcomes', stableLeader: true }, async (cluster) => {
     const [leader, follower] = [await cluster.leader(), await cluster.follower()];
     const [healthy, frozen] = [new UnaryClient(cluster.endpoint(leader)), new UnaryClient(cluster.endpoint(follower))];

@@ -513,6 +513,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.reads.finishBeforeWrite();
   }
 
+  /** If a write was sent, a no-op could leave a gap before the session's later writes. The next attach fences it instead. */
+  abandons(requestId: number, wasSent: boolean): boolean {
+    return this.isEnded && requestId >= 0 && !wasSent;
+  }
+
   onApplied(requestId: number, zxid: number, outcome: Outcome): void {
     if (this.phase === 'ended') return;
     if (requestId < 0) {

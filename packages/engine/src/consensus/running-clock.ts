@@ -28,6 +28,11 @@ export class RunningClock {
     return nowMs - this.pausedMs;
   }
 
+  /** When the last pause ended, on the underlying clock and as of the last reading. */
+  get resumedMs(): number {
+    return this.series.endMs;
+  }
+
   /** The total length of the pauses since this process last ran undisturbed, as of the last reading. */
   get recentPausesMs(): number {
     return this.readMs - this.series.endMs > GAP_MS_MAX ? 0 : this.series.totalMs;

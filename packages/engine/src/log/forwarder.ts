@@ -1,5 +1,5 @@
 import type { Disposition, Outcome } from '@grove/tree';
-import { EntryGroupBuilder, EntryKind, withOriginEpoch } from '@grove/wire';
+import { EntryGroupBuilder, EntryKind, withNoops, withOriginEpoch } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
 import type { Caller } from '../api';
 import type { Context } from '../context';
@@ -10,6 +10,11 @@ export interface EntryOwner {
   readonly caller?: Caller | undefined;
   /** Called before the entry is applied on this replica. Returns false to postpone it to the next tick. */
   beforeApplied?(requestId: number): boolean;
+  /**
+   * Called after a stall. Returns true to replace the entry with a no-op, because its caller has given up. If `wasSent`, either the entry or
+   * the no-op takes effect. `onApplied` follows in both cases, with an empty response for the no-op.
+   */
+  abandons?(requestId: number, wasSent: boolean): boolean;
   /** Called after the entry is applied on this replica. The `outcome` object is reused, so copy any data that is needed after this call. */
   onApplied(requestId: number, zxid: number, outcome: Outcome): void;
   /** Called if the outcome is unknown because an installed snapshot skipped the entry. */
@@ -20,7 +25,7 @@ interface SentGroup {
   readonly firstNumber: number;
   readonly count: number;
   bytes: Uint8Array;
-  /** When this group of entries was assembled (`arrivedMs`), and when it was last sent to the leader (`sentMs`). */
+  /** When this group of entries was assembled (`arrivedMs`), and when it was last sent to the leader (`sentMs`; 0 if never). */
   readonly arrivedMs: number;
   sentMs: number;
   /** The size of this group and of the unapplied groups that were ahead of it. */
@@ -29,7 +34,6 @@ interface SentGroup {
   readonly chargeBytes: number;
   /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
   readonly by: Withdrawer | null;
-  isWithdrawn: boolean;
 }
 
 /** Determines when an entry is withdrawn. 'leader': when this replica loses leadership. 'owner': when the entry's submitter requests it. */
@@ -61,6 +65,9 @@ export const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, s
  */
 const RESEND_AFTER_MS = 500;
 
+/** Writes that have waited this long are stalled, for example by a partition. An election takes less (P10). */
+const STALLED_MS = 1_000;
+
 /** At most this much is resent on a mere suspicion of loss. More data may still be on its way, and copies would fill a slow link. */
 const PROBE_BYTES_MAX = 8 * 1024;
 
@@ -79,8 +86,6 @@ const EXTENSION_FACTOR_MAX = 64;
  */
 export class Forwarder {
   private readonly builder = new EntryGroupBuilder();
-  /** A separate builder for the no-ops that replace withdrawn groups. */
-  private readonly noopBuilder = new EntryGroupBuilder();
   /** Owners and request IDs of unapplied entries, in ring buffers indexed by entry number. The size of the buffers is a power of two. */
   private owners: (EntryOwner | null)[] = new Array<EntryOwner | null>(1024).fill(null);
   private requestIds = new Float64Array(1024);
@@ -137,6 +142,7 @@ export class Forwarder {
       group.bytes = withOriginEpoch(group.bytes, epoch);
       this.sentBytes += group.bytes.length;
     }
+    this.dropAbandonedIfStalled(this.context.nowMs());
     this.context.requestFlush();
   }
 
@@ -211,7 +217,10 @@ export class Forwarder {
 
   /** Withdraws the entries that this replica created as leader, so that they are not sent to the next leader. */
   withdraw(): void {
-    for (let at = this.sentHead; at < this.sent.length; at += 1) if (this.sent[at]?.by === 'leader') this.withdrawAt(at);
+    for (let at = this.sentHead; at < this.sent.length; at += 1) {
+      const group = this.sent[at];
+      if (group?.by === 'leader') this.replaceWithNoops(at, group, new Set([group.firstNumber]));
+    }
   }
 
   /** Withdraws an entry for its owner. The owner gets no further callback. */
@@ -219,7 +228,7 @@ export class Forwarder {
     const at = this.indexOf(number);
     const group = this.sent[at];
     if (group?.firstNumber !== number || group.by !== 'owner') return;
-    this.withdrawAt(at);
+    this.replaceWithNoops(at, group, new Set([number]));
     this.owners[number & (this.owners.length - 1)] = null;
   }
 
@@ -239,16 +248,32 @@ export class Forwarder {
     return low;
   }
 
-  private withdrawAt(at: number): void {
-    const group = this.sent[at];
-    if (group === undefined || group.by === null || group.isWithdrawn) return;
-    this.noopBuilder.add(NOOP_ENTRY, NO_BYTES, 0, 0);
-    const bytes = this.noopBuilder.take(this.context.replica, this.currentEpoch, group.firstNumber);
+  /** Replaces the unapplied entries whose callers have given up with no-ops. */
+  dropAbandoned(): void {
+    // A session's writes have consecutive sequence numbers, so none may follow those that are dropped.
+    if (this.isGathering) this.closeGroup(null);
+    for (let at = this.sentHead; at < this.sent.length; at += 1) {
+      const group = this.sent[at];
+      if (group === undefined) continue;
+      const numbers = new Set<number>();
+      for (let number = Math.max(group.firstNumber, this.firstPending); number < group.firstNumber + group.count; number += 1) {
+        const slot = number & (this.owners.length - 1);
+        if (this.owners[slot]?.abandons?.(this.requestIds[slot] ?? 0, group.sentMs !== 0) === true) numbers.add(number);
+      }
+      if (numbers.size > 0) this.replaceWithNoops(at, group, numbers);
+    }
+  }
+
+  private dropAbandonedIfStalled(nowMs: number): void {
+    if (this.waitedMs(nowMs) >= STALLED_MS) this.dropAbandoned();
+  }
+
+  private replaceWithNoops(at: number, group: SentGroup, numbers: ReadonlySet<number>): void {
+    const bytes = withNoops(group.bytes, numbers);
     const more = bytes.length - group.bytes.length;
     this.sentBytes += more;
     if (at < this.inFlightEnd) this.inFlightBytes += more;
     group.bytes = bytes;
-    group.isWithdrawn = true;
   }
 
   private register(owner: EntryOwner, requestId: number): void {
@@ -272,8 +297,13 @@ export class Forwarder {
   }
 
   private cut(by: Withdrawer | null = null): void {
+    if (this.builder.count === 0) return;
+    this.closeGroup(by);
+    this.sendWithinWindow();
+  }
+
+  private closeGroup(by: Withdrawer | null): void {
     const count = this.builder.count;
-    if (count === 0) return;
     this.lastGroupEntries = count;
     const firstNumber = this.nextNumber - count;
     const bytes = this.builder.take(this.context.replica, this.currentEpoch, firstNumber);
@@ -288,10 +318,8 @@ export class Forwarder {
       queuedBytes: this.sentBytes,
       chargeBytes: this.gatheredChargeBytes,
       by,
-      isWithdrawn: false,
     });
     this.gatheredChargeBytes = 0;
-    this.sendWithinWindow();
   }
 
   private get isSending(): boolean {
@@ -306,7 +334,7 @@ export class Forwarder {
     if (this.currentEpoch === NO_EPOCH) return;
     while (this.inFlightEnd < this.sent.length && (this.inFlightEnd === this.sentHead || this.inFlightBytes < WINDOW_BYTES_MAX)) {
       const group = this.sent[this.inFlightEnd];
-      if (group === undefined) return;
+      if (group === undefined || this.context.stalls.holds(group.arrivedMs)) return;
       this.inFlightEnd += 1;
       this.inFlightBytes += group.bytes.length;
       group.sentMs = this.context.nowMs();
@@ -316,6 +344,7 @@ export class Forwarder {
 
   /** Resends unapplied groups, up to the window size. Called after a leader change or after a gap in the entry numbers is detected. */
   resend(nowMs: number): void {
+    this.dropAbandonedIfStalled(nowMs);
     this.resentFrom = 0;
     this.extensionFactor = 1;
     this.lastProgressMs = nowMs;
@@ -329,6 +358,7 @@ export class Forwarder {
     // Ignore repeated requests for the same entry number. The leader reports a gap once for every group that follows the gap, and resending
     // for each report would multiply the traffic in every round trip.
     if (number === this.resentFrom) return;
+    this.dropAbandonedIfStalled(nowMs);
     this.resentFrom = number;
     this.lastProgressMs = nowMs;
     this.inFlightEnd = this.indexOf(number);

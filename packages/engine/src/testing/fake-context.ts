@@ -18,6 +18,7 @@ export function fakeContext(parts: Parts = {}): Context {
     host: { log: noop, observe: { proposed: noop, watchEvents: noop } },
     nowMs: (): number => context.clock.nowMs(),
     requestFlush: noop,
+    stalls: { holds: (): boolean => false },
   };
   const context = Object.defineProperties(defaults, Object.getOwnPropertyDescriptors(parts)) as unknown as Context;
   return Object.assign(context, { options: { ...defaultEngineOptions, ...parts.options } });

@@ -2,14 +2,13 @@ import { Feature } from '@grove/tree';
 import type { Outcome, Tree } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
+import { BACKLOG_MS } from '../log/stall-guard';
 import { NOT_FRESH } from '../reads/lease';
 import { CALL_TIMEOUT_MS } from './pending-calls';
 import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 
 /** If the periodic tasks did not run for this long, requests may have waited in the sockets for longer than their IDs are retained. */
 const PAUSE_MS = 2_000;
-/** Time that the replica takes to read those requests after the pause. */
-const BACKLOG_MS = 1_000;
 /** The memory for retained IDs. It suffices for about 25,000 small writes per second, and leaves most of a small memory limit to the data. */
 const ID_BYTES_MAX = 96 * 1024 * 1024;
 const ID_MEMORY_SHARE = 0.4;

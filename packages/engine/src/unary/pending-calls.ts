@@ -1,11 +1,13 @@
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode } from '@grove/wire';
-import type { SessionResult } from '../api';
+import type { Presence, SessionResult } from '../api';
 import type { Context } from '../context';
 import type { EntryOwner } from '../log/forwarder';
 
 /** Maximum time that a call waits for a leader or a zxid. */
 export const CALL_TIMEOUT_MS = 15_000;
+
+const ABANDONED = 'the write was not applied, because this replica stalled and the caller had closed its side of the connection; retry it';
 
 export type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
@@ -28,6 +30,7 @@ export interface Submission {
   readonly responseBytesMax?: number;
   readonly chargeBytes?: number;
   readonly caller?: readonly string[];
+  readonly presence?: Presence | undefined;
 }
 
 /** An in-flight call. Exactly one of `applied` and `failed` is called, once. */
@@ -41,6 +44,7 @@ interface Pending {
   readonly retry: (() => void) | null;
   /** False for a write that would take effect twice if its caller repeated it. */
   readonly isRepeatable: boolean;
+  readonly presence: Presence | undefined;
 }
 
 /** Placeholder callback that marks a pending call as a read. A read changes nothing, so it can be retried on another replica. */
@@ -60,7 +64,10 @@ export class PendingCalls implements EntryOwner {
   constructor(private readonly context: Context) {}
 
   submit(submission: Submission, applied: Applied, failed: Fail, deadlineMs?: number, retry: (() => void) | null = null): void {
-    const id = this.add(applied, failed, deadlineMs, retry, retry !== null || submission.kind !== EntryKind.command);
+    const { presence } = submission;
+    // Authentication or a conversion can outlast the hold after a stall.
+    if (presence?.hasLeft === true && this.context.stalls.hasDelayed(presence.sinceMs)) return failed(ErrorCode.CONNECTIONLOSS, ABANDONED);
+    const id = this.add(applied, failed, deadlineMs, retry, retry !== null || submission.kind !== EntryKind.command, presence);
     const { kind, sessionId, operation, requestId = NO_BYTES, firstUncheckedZxid = 0, caller = NO_IDENTITIES } = submission;
     const entry = {
       kind,
@@ -90,8 +97,16 @@ export class PendingCalls implements EntryOwner {
     const number = forwarder.addWithdrawable(this, id, entry, payload, 'owner');
   }
 
+  /** A call that has been settled has failed with an unknown outcome, so its caller has moved on too. */
+  abandons(requestId: number): boolean {
+    const call = this.pending.get(requestId)?.call;
+    return call === undefined || call?.presence?.hasLeft === true;
+  }
+
   onApplied(requestId: number, zxid: number, outcome: Outcome): void {
-    this.settle(requestId)?.applied(zxid, outcome);
+    const call = this.settle(requestId);
+    if (call?.presence?.hasLeft === true && outcome.answer.length === 0) call.failed(ErrorCode.CONNECTIONLOSS, ABANDONED);
+    else call?.applied(zxid, outcome);
   }
 
   onOutcomeUnknown(requestId: number): void {
@@ -107,10 +122,11 @@ export class PendingCalls implements EntryOwner {
     deadlineMs = this.context.nowMs() + CALL_TIMEOUT_MS,
     retry: (() => void) | null = null,
     isRepeatable = true,
+    presence?: Presence,
   ): number {
     const id = this.nextId;
     this.nextId += 1;
-    this.pending.set(id, { call: { deadlineMs, applied, failed, retry, isRepeatable } });
+    this.pending.set(id, { call: { deadlineMs, applied, failed, retry, isRepeatable, presence } });
     return id;
   }
 

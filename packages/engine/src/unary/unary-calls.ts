@@ -259,6 +259,7 @@ export class UnaryCalls {
       responseBytesMax: context.budget.responseBytesMaxOf(field),
       chargeBytes: context.budget.lastChargeBytes,
       caller: identities,
+      presence: call.caller?.presence,
     };
     const applied: Applied = (_zxid, outcome) => {
       context.traffic.countAnswer();

@@ -18,6 +18,7 @@ export const EntryKind = {
 } as const;
 
 const NO_REQUEST_ID = new Uint8Array(0);
+const ENCODED_NOOP = Uint8Array.of(1 << 3, EntryKind.noop);
 const NO_IDENTITIES: readonly string[] = [];
 
 /** The encoded size of a true boolean field: tag and value. */
@@ -283,4 +284,20 @@ export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Ar
   copy.set(writer.view());
   copy.set(entries, writer.byteLength);
   return copy;
+}
+
+/** Returns a copy of a well-formed EntryGroup in which the entries with these numbers are no-ops. */
+export function withNoops(group: Uint8Array, numbers: ReadonlySet<number>): Uint8Array {
+  const reader = new ByteReader(group);
+  const header = emptyHeader();
+  if (!readHeader(reader, header)) throw new Error('cannot replace entries: the entry group is malformed');
+  const writer = new ByteWriter(group.length);
+  writer.append(group.subarray(0, reader.position));
+  for (let number = header.firstNumber; reader.next(); number += 1) {
+    const start = reader.keyStart;
+    reader.skip();
+    if (numbers.has(number)) writer.presentBytesField(5, ENCODED_NOOP);
+    else writer.append(group.subarray(start, reader.position));
+  }
+  return writer.take();
 }

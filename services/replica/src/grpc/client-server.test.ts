@@ -130,10 +130,10 @@ describe('client server', () => {
       const caller = { identities: ['ip:127.0.0.1'], address: expect.stringMatching(/^127\.0\.0\.1:\d+$/) as string };
       engine.answer = () => encodeAnswer({ zxid: 77, code: 0, result: { type: 'sync' } });
       await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
-      expect(engine.calls[0]?.caller).toEqual(caller);
+      expect(engine.calls[0]?.caller).toMatchObject(caller);
       engine.session = { ok: true, value: { sessionId: 6, sessionSecret: new Uint8Array(16), timeoutMs: 0, zxid: 6 } };
       await call(path('OpenSession'), encodeOpenSessionRequest({ timeoutMs: 0 }));
-      expect(engine.openers).toEqual([caller]);
+      expect(engine.openers).toMatchObject([caller]);
       const session = openStream();
       session.write(Buffer.from('a'));
       const watch = client.makeServerStreamRequest(

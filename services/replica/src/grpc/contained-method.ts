@@ -43,6 +43,10 @@ class ContainedHandler implements CallHandler {
     if (!this.scope.hasFailed) this.scope.run(() => this.handler?.onEnd());
   }
 
+  onInputClosed(): void {
+    this.scope.run(() => this.handler?.onInputClosed?.());
+  }
+
   onClose(): void {
     this.scope.run(() => this.handler?.onClose());
   }

@@ -1,4 +1,4 @@
-import type { Caller } from '@grove/engine';
+import type { Caller, Presence } from '@grove/engine';
 import {
   constantHeaders,
   errorCode,
@@ -23,6 +23,8 @@ export interface CallHandler {
   onMessage(message: Buffer): void;
   /** Called when the client half-closes the call. */
   onEnd(): void;
+  /** Called if an HTTP/1 client has closed its side of the connection. TCP does not show whether it still reads. */
+  onInputClosed?(): void;
   /** Called exactly once, when the call has finished, was cancelled or lost its connection. */
   onClose(): void;
 }
@@ -311,11 +313,13 @@ export function failureFields(failure: CallFailure): HeaderField[] {
   return fields;
 }
 
+type OpenRequest = (request: Buffer, call: Call, caller: Caller) => Pick<CallHandler, 'onClose'> | null;
+
 /**
  * Creates a method that takes exactly one request. `open` runs after the client half-closes the call. The handler that `open` returns is
- * notified when the call ends.
+ * notified when the call ends. `caller` is the call's caller with its `presence`.
  */
-export function singleRequest(open: (request: Buffer, call: Call) => Pick<CallHandler, 'onClose'> | null): Method {
+export function singleRequest(open: OpenRequest): Method {
   return (call) => new SingleRequest(call, open);
 }
 
@@ -323,10 +327,11 @@ class SingleRequest implements CallHandler {
   private request: Buffer | null = null;
   private opened: Pick<CallHandler, 'onClose'> | null = null;
   private isGone = false;
+  private readonly presence: Presence = { sinceMs: performance.now(), hasLeft: false };
 
   constructor(
     private readonly call: Call,
-    private readonly open: (request: Buffer, call: Call) => Pick<CallHandler, 'onClose'> | null,
+    private readonly open: OpenRequest,
   ) {}
 
   onMessage(message: Buffer): void {
@@ -339,13 +344,18 @@ class SingleRequest implements CallHandler {
       this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'this method takes one request, but the client sent none' });
       return;
     }
-    const opened = this.open(this.request, this.call);
+    const opened = this.open(this.request, this.call, { ...this.call.caller, presence: this.presence });
     if (this.isGone) opened?.onClose();
     else this.opened = opened;
   }
 
+  onInputClosed(): void {
+    this.presence.hasLeft = true;
+  }
+
   onClose(): void {
     this.isGone = true;
+    this.presence.hasLeft = true;
     this.opened?.onClose();
   }
 }

@@ -68,7 +68,7 @@ export function whenPermitted(engine: EngineApi, call: DiagnosisCaller, operatio
 /** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */
 export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax: number, clock: Clock, metrics: Metrics): Method {
   const isRead = readMethods.has(name);
-  return singleRequest((request, call) => {
+  return singleRequest((request, call, caller) => {
     const startMs = clock.nowMs();
     let stream: PartStream | null = null;
     const countCall = (code: number): void => metrics.unaryCallsTotal.add(name, code);
@@ -100,7 +100,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
         message: `the request is too large: ${request.length} bytes, but the limit is ${messageBytesMax}; send less at a time, or raise --data-max-bytes or --frame-max-bytes`,
       });
     } else {
-      handler(request, reply, call.caller);
+      handler(request, reply, caller);
     }
     return stream;
   });

@@ -160,6 +160,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   onInputClosed(): void {
+    this.handler.onInputClosed?.();
     const graceMs = inputClosedGraceMs.get(this.request.path);
     if (graceMs === undefined) return;
     const details = 'the client closed its side of the connection; keep the connection open during this call';

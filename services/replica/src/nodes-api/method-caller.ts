@@ -19,9 +19,10 @@ export interface Answered<Kind extends UnaryKind> {
  * call, so authentication, the cluster check, limits, metrics, the audit log and the relay of a worker process apply unchanged.
  */
 export class MethodCaller {
-  /** False after `stopWaiting`. */
+  /** False after `onInputClosed`. */
   mayWait = true;
   private endWait: (() => void) | null = null;
+  private handler: CallHandler | null = null;
   private isClosed = false;
   private cancel: (() => void) | null = null;
 
@@ -41,7 +42,7 @@ export class MethodCaller {
   }
 
   /**
-   * Resolves after the first event of a watch, after `timeoutMs`, or after `stopWaiting`.
+   * Resolves after the first event of a watch, after `timeoutMs`, or after `onInputClosed`.
    * @throws HttpError if the watch fails
    */
   async firstEvent(
@@ -52,9 +53,10 @@ export class MethodCaller {
     if (this.mayWait) await this.invoke('Watch', encodeWatchRequest({ ...withoutSession, ...watch }), hasEvent, timeoutMs);
   }
 
-  /** Ends the current wait for an event, and skips all later waits. */
-  stopWaiting(): void {
+  /** Ends the current wait for an event, and skips all later waits, because the client may have exited. */
+  onInputClosed(): void {
     this.mayWait = false;
+    this.handler?.onInputClosed?.();
     this.endWait?.();
   }
 
@@ -74,7 +76,7 @@ export class MethodCaller {
     const { call, caller, methodOf } = this.request;
     const method = methodOf(methodPath(clientServices[0], name));
     if (method === undefined) throw refusal(501, 'UNIMPLEMENTED', `the server does not implement the method ${name}`);
-    const open: { handler?: CallHandler; timer?: NodeJS.Timeout } = {};
+    let timer: NodeJS.Timeout | undefined;
     try {
       return await new Promise<Uint8Array | null>((resolve, reject) => {
         const cancel = (): void => reject(httpErrorOf({ code: GrpcStatus.UNAVAILABLE, details: 'the call was cancelled' }));
@@ -82,9 +84,9 @@ export class MethodCaller {
         this.cancel = cancel;
         if (timeoutMs !== null) {
           this.endWait = (): void => resolve(null);
-          open.timer = setTimeout(this.endWait, timeoutMs);
+          timer = setTimeout(this.endWait, timeoutMs);
         }
-        open.handler = method({
+        this.handler = method({
           caller,
           write: (response, written) => {
             if (matches(response)) resolve(response);
@@ -95,15 +97,17 @@ export class MethodCaller {
           abort: cancel,
           drainConnection: () => call.drainConnection(),
         });
-        open.handler.onMessage(asBuffer(request));
-        open.handler.onEnd();
+        if (!this.mayWait) this.handler.onInputClosed?.();
+        this.handler.onMessage(asBuffer(request));
+        this.handler.onEnd();
       });
     } finally {
       // This runs in a microtask, so the engine is not on the call stack.
       this.cancel = null;
       this.endWait = null;
-      clearTimeout(open.timer);
-      open.handler?.onClose();
+      clearTimeout(timer);
+      this.handler?.onClose();
+      this.handler = null;
     }
   }
 }

@@ -82,7 +82,7 @@ export class NodesCall implements CallEvents {
   }
 
   onInputClosed(): void {
-    this.methods.stopWaiting();
+    this.methods.onInputClosed();
   }
 
   onLost(): void {

@@ -45,13 +45,13 @@ function blockingMethod<Request extends { readonly path: string }, Response>(
   { decode, encode, serve }: BlockingMethod<Request, Response>,
   metrics: Metrics,
 ): Method {
-  return singleRequest((bytes, call) => {
+  return singleRequest((bytes, call, caller) => {
     const request = decode(bytes);
     if (request === null) {
       fail(call, metrics, name, { code: ErrorCode.MARSHALLINGERROR, message: `malformed ${name} request` });
       return null;
     }
-    const served = serve(request, call.caller, (result) => {
+    const served = serve(request, caller, (result) => {
       if (!result.ok) {
         fail(call, metrics, name, { ...result, path: request.path, ...result.operation });
         return;

@@ -136,6 +136,10 @@ export class FakeEngine implements EngineApi {
     done(this.answer(call));
   }
 
+  onFrontEndStalled(): void {
+    // Only the real engine holds writes.
+  }
+
   openSession(timeoutMs: number, done: (result: FakeEngine['session']) => void, caller?: Caller): void {
     this.openers.push(caller);
     done(this.session.ok ? { ok: true, value: { ...this.session.value, timeoutMs } } : this.session);

@@ -10,6 +10,9 @@ import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 const LAZY_MS = 2;
 const LAZY_BYTES = 256 * 1024;
 
+/** The interval of `checkStall`. A gap of over twice as much is a stall. */
+export const STALL_CHECK_MS = 250;
+
 interface OpenCall {
   readonly call: Call;
   unwritten: number;
@@ -24,6 +27,7 @@ export class CallRelay {
   private isFlushDue = false;
   private lazyTimer: NodeJS.Timeout | null = null;
   private unreportedBytes = 0;
+  private checkedMs = performance.now();
 
   constructor(write: (bytes: Uint8Array) => boolean) {
     this.writer = new RelayWriter(write);
@@ -39,12 +43,21 @@ export class CallRelay {
       return {
         onMessage: (message) => this.send(RecordKind.message, number, message),
         onEnd: () => this.send(RecordKind.end, number),
+        onInputClosed: () => this.send(RecordKind.inputClosed, number),
         onClose: () => {
           this.calls.delete(number);
           this.sendLazily(RecordKind.gone, number, 0);
         },
       };
     };
+  }
+
+  /** Must be called periodically. The replica cannot notice a stall of this process by itself. */
+  checkStall(): void {
+    const nowMs = performance.now();
+    const isStalled = nowMs - this.checkedMs > 2 * STALL_CHECK_MS;
+    this.checkedMs = nowMs;
+    if (isStalled) this.send(RecordKind.stalled, 0);
   }
 
   /** Processes bytes received from the replica. */
@@ -85,6 +98,8 @@ export class CallRelay {
   }
 
   private send(kind: number, number: number, payload?: Uint8Array): void {
+    // The sockets may be read before the overdue timer fires.
+    if (!this.isFlushDue) this.checkStall();
     this.writer.add(kind, number, payload);
     if (this.isFlushDue) return;
     this.isFlushDue = true;

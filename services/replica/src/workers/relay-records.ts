@@ -15,6 +15,10 @@ export const RecordKind = {
   gone: 7,
   /** Sent by the replica to drain the call's connection. */
   drainConnection: 8,
+  /** Sent by the worker if an HTTP/1 client has closed its side of the connection. */
+  inputClosed: 9,
+  /** Sent by the worker after it has stalled, ahead of the requests that waited meanwhile. It belongs to no call. */
+  stalled: 10,
 } as const;
 
 const HEAD_BYTES = 9;

@@ -32,7 +32,7 @@ describe('a relayed call', () => {
     down.on('data', (chunk: Buffer) => worker.take(Buffer.from(chunk)));
     const handler = { onMessage: jest.fn(), onEnd: jest.fn(), onClose: jest.fn() };
     const method = jest.fn<ReturnType<Method>, [Call]>(() => handler);
-    const replica = new RelayedCalls(up, down, new Map([['/m', method]]), new ReadScheduler());
+    const replica = new RelayedCalls(up, down, new Map([['/m', method]]), new ReadScheduler(), () => undefined);
     const caller = {
       identities: ['x509:CN=a\nbearer'],
       authorization: { scheme: 'password', credential: Buffer.from('a:\n\xff', 'latin1') },

@@ -20,6 +20,7 @@ export class RelayedCalls {
     private readonly to: Writable,
     private readonly methods: ReadonlyMap<string, Method>,
     private readonly turns: ReadScheduler,
+    private readonly onStalled: () => void,
   ) {
     this.writer = new RelayWriter((bytes) => {
       to.write(bytes);
@@ -69,6 +70,7 @@ export class RelayedCalls {
   }
 
   private take(kind: number, number: number, payload: Buffer): void {
+    if (kind === RecordKind.stalled) return this.onStalled();
     if (kind === RecordKind.open) {
       const { path, caller } = decodeOpening(payload);
       const call = new RelayedCall(this, number, caller);
@@ -104,6 +106,7 @@ class RelayedCall implements Call {
     else if (kind === RecordKind.gone) this.over();
     else if (this.state !== 'open') return;
     else if (kind === RecordKind.message) this.handler?.onMessage(payload);
+    else if (kind === RecordKind.inputClosed) this.handler?.onInputClosed?.();
     else this.handler?.onEnd();
   }
 

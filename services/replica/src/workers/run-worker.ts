@@ -5,7 +5,7 @@ import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { onContainedFault } from '../process/fault-scope';
 import { takeRequestCounts } from '../process/request-counts';
 import { STOP_SIGNALS } from '../process/stop-signals';
-import { CallRelay } from './call-relay';
+import { CallRelay, STALL_CHECK_MS } from './call-relay';
 import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-protocol';
 
 /** Adds the handler for non-gRPC requests to a port. */
@@ -35,6 +35,7 @@ function serve({ settings, paths }: StartCommand, serveHttp: ServeHttp): void {
     (reason) => report({ type: 'refused', reason }),
   );
   const relay = new CallRelay(writeBlocking);
+  setInterval(() => relay.checkStall(), STALL_CHECK_MS);
   for (const path of paths) server.add(path, relay.method(path));
   serveHttp(server, settings, (reason) => report({ type: 'jsonThreadLost', reason }));
   server.hold();

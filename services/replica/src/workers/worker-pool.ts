@@ -38,6 +38,7 @@ export class WorkerPool implements ClientPort {
     private readonly plaintextObserver: PlaintextObserver,
     private readonly refused: CountRefusal,
     private readonly addressLimit: AddressLimit,
+    private readonly onWorkerStalled: () => void,
   ) {}
 
   add(path: string, method: Method): void {
@@ -88,7 +89,7 @@ export class WorkerPool implements ClientPort {
 
   private async startWorker(): Promise<void> {
     const { client, engine } = this.settings;
-    const worker = new WorkerProcess(this.methods, this.turns, this.logger, this.plaintextObserver, this.refused);
+    const worker = new WorkerProcess(this.methods, this.turns, this.logger, this.plaintextObserver, this.refused, this.onWorkerStalled);
     this.workers.add(worker);
     const limits = { maxDataBytes: engine.maxDataBytes, maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
     worker.send({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });

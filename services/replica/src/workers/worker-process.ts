@@ -31,11 +31,12 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
     logger: Logger,
     plaintext: PlaintextObserver,
     private readonly refused: CountRefusal,
+    onStalled: () => void,
   ) {
     super(process.argv[1] ?? '', [WORKER_ARGUMENT], { stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe', 'pipe'] });
     this.logStderr(logger, 'a client worker');
     const child = this.process;
-    const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
+    const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns, onStalled);
     let plaintextOpen = 0;
     this.expectHeartbeats(HEARTBEAT_MS, SILENT_BEATS_MAX, { type: 'beat' });
     child.on('message', (report: WorkerEvent) => {
