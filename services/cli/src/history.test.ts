@@ -77,15 +77,16 @@ describe('log', () => {
     expect(JSON.parse(out)).toMatchObject({ changes: [{ zxid: 5, after: { data: 'v5' } }, { zxid: 4 }], truncated: true, hasMore: false });
   });
 
-  test('requires --skip-hidden if the caller may not read the znode', async () => {
+  test('fails if it has nothing to show of a znode that the caller may not read', async () => {
     const client = await cli.connect();
     await client.create('/private', '', { acl: [{ rights: 31, identity: { scheme: 'digest', id: 'ann:hash' } }] });
     await client.close();
     serve([]);
     const { code, err } = await cli.run(['log', '-r', '/private']);
     expect([code, err]).toEqual([1, expect.stringContaining('you may not read /private')]);
-    expect((await cli.run(['log', '-r', '/private', '--skip-hidden'])).code).toBe(0);
     expect((await cli.run(['log', '-r', '/deleted'])).err).toContain('no permission to read are omitted');
+    serve([fakeChange(5)]);
+    expect((await cli.run(['log', '-r', '/private'])).code).toBe(0);
   });
 
   test('adds no hint about paths to an error about another argument', async () => {

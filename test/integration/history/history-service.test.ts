@@ -153,15 +153,6 @@ describe('permissions', () => {
       const warnings = await Promise.all([warns('/policy', ...ann), warns('/unrestricted', ...ann), warns('/policy', ...superuser.args)]);
       expect({ command, warnings }).toEqual({ command, warnings: [true, false, false] });
     }
-    for (const command of [
-      ['diff', '--from', at],
-      ['log', '-r'],
-    ]) {
-      const asAnn = (...args: readonly string[]): Promise<CommandResult> =>
-        grove(cluster.endpoints(), '--auth', 'password:ann:password', ...command, ...args);
-      const results = await Promise.all([asAnn('/policy'), asAnn('/policy', '--skip-hidden'), asAnn('/unrestricted')]);
-      expect(results.map(({ code }) => code)).toEqual([1, 0, 0]);
-    }
     const restored = await grove(cluster.endpoints(), '--auth', 'password:ann:password', 'restore', '/unrestricted', '--at', at, '--json');
     expect(restored).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
   });

@@ -3,7 +3,7 @@ import type { GroveClient, HistoryMoment, ZnodeDifference } from '@grove/client'
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { requireVisibleSubtree } from '../../client/policy-restriction';
+import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { resolvedText } from '../../output/moments';
@@ -16,7 +16,6 @@ export interface DiffCommandOptions {
   readonly from: HistoryMoment;
   readonly to?: HistoryMoment | 'now';
   readonly recursive?: boolean;
-  readonly skipHidden?: boolean;
   readonly diff: boolean;
 }
 
@@ -29,14 +28,11 @@ export async function diff(context: Context, path: string, options: DiffCommandO
   checkOrder('--from', from, '--to', to);
   await withHistory(context, async (client) => {
     const recursive = options.recursive !== false;
-    if (recursive) await requireVisibleSubtree(context, client, path, options.skipHidden);
+    if (recursive) await warnIfPartial(context, client, path);
     const { differences, range } = await client.history.diff(path, from, { recursive, withData, ...(to !== undefined && { to }) });
     const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
     if (code === ErrorCode.NONODE) throw new CliError(`NONODE: ${path} exists at neither moment; check the path`);
-    if (code === ErrorCode.NOAUTH && options.skipHidden !== true)
-      throw new CliError(
-        `NOAUTH: you may not read ${path}, so differences would be omitted; authenticate with --auth, or pass --skip-hidden`,
-      );
+    if (code === ErrorCode.NOAUTH) throw new CliError(`NOAUTH: you may not read ${path}; authenticate with --auth`);
     const isJson = context.output === 'json';
     const differ = new ZnodeDiffer();
     if (isJson) terminal.out(`${JSON.stringify({ path, range }).slice(0, -1)},"differences":[`);

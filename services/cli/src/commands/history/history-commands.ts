@@ -86,7 +86,6 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('--writer <writer>', 'list only the changes by this session ID or identity, such as digest:ann')
     .option('-n, --limit <number>', 'list at most this many changes; 0 lists all', parseLimit, LOG_LIMIT)
     .option('--no-diff', 'print one line per change, without data')
-    .option(...skipHiddenOption)
     .addHelpText('after', logHelp)
     .action(toAction(lazily(async () => (await import('./log.js')).log)));
 
@@ -95,8 +94,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .description('show how a subtree differs between two moments')
     .requiredOption('--from <moment>', 'the earlier moment', parseMoment)
     .option('--to <moment>', 'the later moment (default: now)', parseMomentOrNow)
-    .option('--no-diff', 'print one line per znode, without data')
-    .option(...skipHiddenOption);
+    .option('--no-diff', 'print one line per znode, without data');
   addNoRecursiveOption(diff, 'compare only the znode, without its descendants')
     .addHelpText('after', diffHelp)
     .action(toAction(lazily(async () => (await import('./diff.js')).diff)));

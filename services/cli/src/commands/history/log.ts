@@ -3,7 +3,7 @@ import type { ChangeList, ChangeType, GroveClient, HistoryMoment, ZnodeChange } 
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
-import { requireVisibleSubtree } from '../../client/policy-restriction';
+import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { momentText, outputTimeFormat, pointText } from '../../output/moments';
@@ -17,7 +17,6 @@ export interface LogOptions {
   readonly since?: HistoryMoment;
   readonly until?: HistoryMoment | 'now';
   readonly writer?: string;
-  readonly skipHidden?: boolean;
   /** 0 for all changes. */
   readonly limit: number;
   readonly diff: boolean;
@@ -43,9 +42,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
   const time = outputTimeFormat(terminal);
   const differ = new ZnodeDiffer();
   await withHistory(context, async (client) => {
-    if (options.recursive === true) await requireVisibleSubtree(context, client, path, options.skipHidden);
-    if (options.skipHidden !== true && (await isUnreadable(client, path)))
-      throw new CliError(`NOAUTH: you may not read ${path}, so changes would be omitted; authenticate with --auth, or pass --skip-hidden`);
+    if (options.recursive === true) await warnIfPartial(context, client, path);
     const list = client.history.changes(path, {
       recursive: options.recursive === true,
       withData,
@@ -64,6 +61,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
       count += 1;
       return terminal.drained();
     });
+    if (count === 0 && (await isUnreadable(client, path))) throw new CliError(`NOAUTH: you may not read ${path}; authenticate with --auth`);
     const { range, hasMore } = list;
     const isTruncated = beginsLater && range !== null && !(await wasUnused(client, range.first.zxid));
     if (isJson) terminal.out(`${count === 0 ? head : '\n'}],${JSON.stringify({ range, hasMore, truncated: isTruncated }).slice(1)}\n`);
