@@ -1,4 +1,4 @@
-import type { Acl, Identity, MultiPart, Operation, OperationResult, RestoreFields, ResultOf, Stat } from '@grove/wire';
+import type { Acl, Identity, MultiPart, Operation, OperationResult, PastZnode, RestoreFields, ResultOf, Stat } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf, inParallel } from './batches';
 import { ErrorCode } from './codes';
@@ -40,6 +40,8 @@ export interface Connection {
   readonly isReserved?: (path: string) => boolean;
   /** Executes a request as the caller. A read must reflect every earlier response. */
   execute(request: Request): Promise<Answer>;
+  /** Calls HistoryService.ReadAt for a whole subtree. Only a driver that reads a source needs it. */
+  readAt?(root: string, zxid: number): Promise<readonly PastZnode[]>;
   sleep(ms: number): Promise<void>;
 }
 
@@ -141,6 +143,17 @@ export class Cluster {
     if (code === ErrorCode.NONODE) return null;
     if (code !== ErrorCode.OK) throw new SubtreeError(code, 'path' in request ? request.path : '', message);
     return result as ResultOf<Query['type']>;
+  }
+
+  /** Returns the zxid of a state that no later read precedes. */
+  async zxidAt(path: string): Promise<number> {
+    const { code, zxid, message } = await this.execute({ type: 'exists', path, watch: false });
+    if (code !== ErrorCode.OK && code !== ErrorCode.NONODE) throw new SubtreeError(code, path, message);
+    return zxid;
+  }
+
+  readAt(root: string, zxid: number): Promise<readonly PastZnode[]> {
+    return this.connection.readAt?.(root, zxid) ?? Promise.reject(new Error('the connection has no history'));
   }
 
   /** Returns null if the znode does not exist, and `changed` if its ACL is not the one that `stat` describes. */

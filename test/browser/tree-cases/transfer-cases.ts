@@ -112,6 +112,30 @@ export function transferCases(fixture: TreeFixture): void {
   );
 
   test(
+    'copies the state in which it began to read',
+    async () => {
+      const { client, page } = fixture;
+      await createSample('/changing');
+      const content = await contentOf('/changing');
+      await start('Copy', '/changing');
+      await preview('/one-state');
+      await shows('7 znodes');
+      let isChanged = false;
+      await page.route('**/GetChildren', async (route) => {
+        if (!isChanged && route.request().postData()?.includes('"withData":true') === true) {
+          isChanged = true;
+          await client.multi(['/changing', '/changing/ttl'].map((path) => ({ type: 'setData', path, data: 'later' })));
+        }
+        await route.continue();
+      });
+      await confirm();
+      await shows('Copied 7 znodes');
+      expect([isChanged, await contentOf('/one-state')]).toEqual([true, content]);
+    },
+    caseTimeoutMs,
+  );
+
+  test(
     'overwrites only with consent, and only what the preview showed',
     async () => {
       const { client } = fixture;

@@ -12,9 +12,10 @@ import {
   restoreHistory,
   writeRestored,
 } from '@grove/subtree';
-import type { Answer, Request, Step } from '@grove/subtree';
+import type { Answer, Request, Step, Znode } from '@grove/subtree';
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, Right, isWrite, type RestoreStep } from '@grove/wire';
+import { ErrorCode, Right, isWrite, type PastZnode, type RestoreStep } from '@grove/wire';
+import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { Trace } from '../trace';
 import { ViolationError } from '../violation';
 import { plantedRequest, type SubtreeFault } from './subtree-faults';
@@ -44,6 +45,8 @@ interface Confirmation {
   /** The znodes as the user saw them, or as the attempt has left them. */
   seen: Map<string, ZnodeState>;
   actions: ReadonlyMap<string, string> | null;
+  /** The state that the attempt's first request saw. */
+  initial?: State;
 }
 
 /**
@@ -137,6 +140,13 @@ export class SubtreeRun {
       throttledMsMax: 10_000,
       execute: (request) =>
         progress.hasCrashed ? Promise.reject(new Crash()) : new Promise((resolve, reject) => pending.push({ request, resolve, reject })),
+      readAt: async (path, zxid) => {
+        const { history } = this.world;
+        const znodes: PastZnode[] = [];
+        const request = { path, at: { zxid }, depth: -1, withoutData: false };
+        for await (const response of history.queries.readAt(request, history.context(this.caller))) znodes.push(...response.znodes);
+        return znodes;
+      },
       sleep: () => Promise.resolve(),
     });
     this.job(cluster, confirmation, () => [0, 1, 2].forEach(interfere)).then(
@@ -175,8 +185,12 @@ export class SubtreeRun {
       if (isMove && !this.world.state.has(SOURCE)) return true;
       const planner = new Planner(cluster, 'data');
       async function* steps(): AsyncGenerator<Step[]> {
-        for await (const znodes of readSource(cluster, { source: SOURCE, destination: DESTINATION, isMove, withAcls: true }))
+        const read: Znode[] = [];
+        for await (const znodes of readSource(cluster, { source: SOURCE, destination: DESTINATION, isMove, withAcls: true })) {
+          read.push(...znodes);
           yield planner.plan(znodes);
+        }
+        checkOneState(read, confirmation.initial);
       }
       const { kept, stale, lowCounters } = await new Transfer(cluster, { moved: isMove ? SOURCE : null }).run(steps());
       return kept.length + stale.length + lowCounters.length === 0;
@@ -221,6 +235,7 @@ export class SubtreeRun {
 
   private apply(request: Request, confirmation: Confirmation): Answer {
     const before = this.world.state;
+    confirmation.initial ??= before;
     const answer = this.world.execute(plantedRequest(request, this.planted), this.caller);
     const after = this.world.state;
     if (this.trace.enabled) this.trace.add('job', `${describeRequest(request)}: code ${answer.code}`);
@@ -305,6 +320,14 @@ export class SubtreeRun {
     }
     if (this.stats.job === 'move' && state.has(SOURCE)) throw new ViolationError('success means complete', 'the source remains');
   }
+}
+
+function checkOneState(read: readonly Znode[], initial: State = new Map()): void {
+  const found = read.map(({ origin, data }) => `${origin?.path}=${String(data)}`).sort();
+  const copied = [...initial].filter(([path, { stat }]) => isWithin(path, SOURCE) && stat.kind !== 'ephemeral');
+  const expected = copied.map(([path, { data }]) => `${path}=${String(data)}`).sort();
+  if (found.join(' ') !== expected.join(' '))
+    throw new ViolationError('a source is read as of one zxid', `${found.join(' ')} differs from ${expected.join(' ')}`);
 }
 
 /** Returns true for the errors that end a job with a message for the user. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, MultiError, digestIdentity, serverInfo } from '@grove/client';
 import type { GroveClient, Identity, ServerInfo } from '@grove/client';
 import { Cluster, SubtreeError } from '@grove/subtree';
-import type { Answer, Request } from '@grove/subtree';
+import type { Answer, Connection, Request } from '@grove/subtree';
 import { isReservedIn } from './chroot';
 import { withClient } from './context';
 import { passwordsOf } from './context';
@@ -29,7 +29,8 @@ export async function clusterOf(context: Context, client: GroveClient): Promise<
   const limits = await limitsOf(context, client);
   const digests = digestIdentitiesOf(context.auth);
   const isReserved = (path: string): boolean => isReservedIn(context, path);
-  return new Cluster({ limits, concurrency: CONCURRENCY, throttledMsMax: context.timeoutMs, digests, isReserved, execute, sleep });
+  const readAt: Connection['readAt'] = async (root, zxid) => (await client.history.subtree(root, zxid)).nodes;
+  return new Cluster({ limits, concurrency: CONCURRENCY, throttledMsMax: context.timeoutMs, digests, isReserved, execute, readAt, sleep });
 }
 
 /** Converts a SubtreeError to the error that the same failure of a client would cause. */

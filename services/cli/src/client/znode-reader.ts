@@ -1,5 +1,7 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, Stat } from '@grove/client';
+import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, PastSubtree, Stat } from '@grove/client';
+import { isUnchangedSince } from '@grove/subtree';
+import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';
 import { withClient } from './context';
 import type { Context } from './context';
@@ -40,16 +42,72 @@ export function withReader<T>(context: Context, extent: Extent, work: (reader: Z
     if (depth > 1) await warnIfPartial(context, client, path);
     return result;
   };
-  if (at === undefined) return withClient(context, (client) => read(client, client));
+  const subtreeAt = ({ history }: GroveClient, moment: HistoryMoment): Promise<PastSubtree> =>
+    history.subtree(path, moment, { withData, ...(depth < 2 ** 31 && { maxDepth: depth }) });
+  if (at === undefined) {
+    return withClient(context, async (client) => {
+      if (depth <= (withData ? 0 : 1)) return read(client, client);
+      // A missing root needs no query of the history.
+      if ((await client.exists(path)) === null) throw new GroveError(ErrorCode.NONODE, path);
+      const readAt = (zxid: number): Promise<ZnodeReader> =>
+        subtreeAt(client, zxid).then(
+          ({ nodes }) => pastReader(nodes),
+          (error: unknown) => {
+            if (!(error instanceof GroveError)) throw error;
+            context.terminal.note(
+              `grove: ${path} is changing, and the output can mix its states, because the history failed: ${error.message}`,
+            );
+            return client;
+          },
+        );
+      return read(client, pinnedReader(client, client.lastZxid, readAt));
+    });
+  }
   return withHistory(context, async (client) => {
     const { history } = client;
     const past =
-      depth === 0
-        ? await history.getData(path, at).then((root) => ({ nodes: [root], at: root.at }))
-        : await history.subtree(path, at, { withData, ...(depth < 2 ** 31 && { maxDepth: depth }) });
+      depth === 0 ? await history.getData(path, at).then((root) => ({ nodes: [root], at: root.at })) : await subtreeAt(client, at);
     context.terminal.note(`as of ${resolvedText(at, past.at)}`);
     return read(client, pastReader(past.nodes));
   });
+}
+
+/** Reads the state at a zxid: from the tree for a znode that has not changed since, and otherwise from `readAt`. */
+function pinnedReader(client: GroveClient, zxid: number, readAt: (zxid: number) => Promise<ZnodeReader>): ZnodeReader {
+  let past: Promise<ZnodeReader> | undefined;
+  const pinned = async <Result>(
+    read: (reader: ZnodeReader) => Promise<Result>,
+    statsOf: (result: Result) => readonly (Stat | null)[],
+  ): Promise<Result> => {
+    try {
+      const result = await read(client);
+      if (statsOf(result).every((stat) => stat === null || isUnchangedSince(stat, zxid))) return result;
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.NONODE)) throw error;
+    }
+    return read(await (past ??= readAt(zxid)));
+  };
+  return {
+    exists: (path) =>
+      pinned(
+        (reader) => reader.exists(path),
+        (stat) => [stat],
+      ),
+    getData: (path) =>
+      pinned(
+        (reader) => reader.getData(path),
+        ({ stat }) => [stat],
+      ),
+    getAcl: (path) => client.getAcl(path),
+    async *getChildrenPages(path, options) {
+      const readPages = async (reader: ZnodeReader): Promise<Page[]> => {
+        const pages: Page[] = [];
+        for await (const page of reader.getChildrenPages(path, options)) pages.push(page);
+        return pages;
+      };
+      yield* await pinned(readPages, (pages) => pages.flatMap((page) => [page, ...page.children]).map(({ stat }) => stat));
+    },
+  };
 }
 
 function pastReader(nodes: readonly HistoricalZnode[]): ZnodeReader {

@@ -1,6 +1,7 @@
 import { Cluster, ErrorCode, type Answer, type Limits, type Request } from '@grove/subtree';
-import type { Acl, OperationResult } from '@grove/wire';
+import type { Acl, OperationResult, PastZnode } from '@grove/wire';
 import { call, CallError } from '../../calls';
+import { readHistory } from '../../history/history-calls';
 import { fromBase64, toBase64 } from '../bytes';
 import { callInOrder } from '../in-order';
 
@@ -58,8 +59,16 @@ export async function connectCluster(signal: AbortSignal, aclCache = new Map<str
       return { ...answer, code: ErrorCode[name] };
     }
   };
+  const readAt = async (path: string, zxid: number): Promise<PastZnode[]> => {
+    const znodes: Json[] = [];
+    await readHistory<{ readonly znodes?: Json[] }>('ReadAt', { path, at: { zxid: String(zxid) }, depth: -1 }, signal, (response) => {
+      znodes.push(...(response.znodes ?? []));
+      return 'more';
+    });
+    return znodes.map((znode) => ({ path: znode['path'], ...contentOf(znode), acl: aclOf(znode) }) as PastZnode);
+  };
   const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-  return new Cluster({ limits, concurrency: requestsAtOnce, throttledMsMax, aclCache, execute, sleep });
+  return new Cluster({ limits, concurrency: requestsAtOnce, throttledMsMax, aclCache, execute, readAt, sleep });
 }
 
 function toJson(fields: object): Json {
@@ -79,13 +88,12 @@ function toJson(fields: object): Json {
 
 function resultOf(type: string, response: Json): OperationResult {
   const listOf = (name: string): Json[] => (response[name] ?? []) as Json[];
-  const identityOf = (value: unknown): Json => ({ scheme: '', id: '', ...(value as Json) });
   const token = (response['nextPageToken'] ?? '') as string;
   const result = {
     type,
     ...contentOf(response),
     entries: listOf('entries').map((entry) => ({ name: entry['name'], ...contentOf(entry) })),
-    acl: listOf('acl').map(({ rights = 0, identity }) => ({ rights, identity: identityOf(identity) })),
+    acl: aclOf(response),
     identities: listOf('identities').map(identityOf),
     results: listOf('results').map(({ code = '', exists = null }) => ({
       code: exists !== null ? ErrorCode.OK : (ErrorCode as Json)[(code as string).replace('ERROR_CODE_', '')],
@@ -94,6 +102,14 @@ function resultOf(type: string, response: Json): OperationResult {
     ...(token !== '' && { nextPageToken: fromBase64(token) }),
   };
   return result as unknown as OperationResult;
+}
+
+function identityOf(value: unknown): Acl['identity'] {
+  return { scheme: '', id: '', ...(value as Json) };
+}
+
+function aclOf({ acl = [] }: Json): readonly Acl[] {
+  return (acl as Partial<Acl>[]).map(({ rights = 0, identity }) => ({ rights, identity: identityOf(identity) }));
 }
 
 function contentOf({ data = '', noData = false, stat = null }: Json): Json {

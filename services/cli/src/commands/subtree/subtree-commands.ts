@@ -26,6 +26,7 @@ If a path cannot be deleted, the command continues with the next path and exits 
 const sharedHelp = `
 DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
+  - The source is read as of one zxid. If it changes in the meantime, that state is read from the history.
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
   - The command fails if the destination lacks a denial that protects the source. For cp, only reading counts.
@@ -39,7 +40,7 @@ const copyHelp = `${sharedHelp}
   - Ephemeral znodes are skipped, with a note.
   - If the access policy can hide a part of the source from you, the command fails before its first write.
   - A copy that fits in one transaction appears atomically. A larger copy is written in batches; if it is
-    interrupted, run it again with --force. Neither is a snapshot of a source that is changing.
+    interrupted, run it again with --force.
 
 Examples:
   grove cp -r /app/config /app/config-backup
