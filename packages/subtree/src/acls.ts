@@ -30,6 +30,11 @@ export function grants(acl: readonly Acl[], caller: readonly Identity[], needed:
   return (acl.reduce((sum, { rights, identity }) => (isCaller(identity) ? sum | rights : sum), 0) & needed) === needed;
 }
 
+/** Returns true if an ACL restricts nobody, like that of a znode that was created without one. */
+export function isOpen(acl: readonly Acl[]): boolean {
+  return acl.some(({ rights, identity }) => identity.scheme === 'world' && rights === Right.all);
+}
+
 /**
  * Returns an ACL that grants nobody more than either ACL does. Data and ACL cannot be changed in one write, so this ACL applies while the
  * data changes: the new data must not be readable under the old ACL, nor the old data under the new ACL.

@@ -1,4 +1,4 @@
-export { commonAcl, grants, isSameAcl, isSameIdentity } from './acls';
+export { commonAcl, grants, isOpen, isSameAcl, isSameIdentity, isTemporaryAcl } from './acls';
 export { batchesOf, inParallel } from './batches';
 export { Cluster, SubtreeError } from './cluster';
 export type { Answer, Connection, Limits, Part, Request } from './cluster';
@@ -6,7 +6,7 @@ export { ErrorCode, errorName } from './codes';
 export { counterOf, countersOfNames, raisingParts, temporaryChildren } from './counters';
 export { liftedDenialError } from './denials';
 export { deletePart } from './operations';
-export { absolutePath, byDepth, isReserved, relativePath } from './paths';
+export { absolutePath, byDepth, isReserved, pathProblem, relativePath } from './paths';
 export { Planner, isProblem, planStep, requireNoProblem } from './plan';
 export type { Overwrite, Step } from './plan';
 export { copiedStat, isUnchangedSince, missingAncestors, readSource, readState, walk } from './read';

@@ -11,7 +11,7 @@ export function createParts(znode: Znode, acl: readonly Acl[] | undefined, nextS
   const optional = { ...(acl !== undefined && { acl }), ...(ttlMs !== 0 && { ttlMs }), ...(nextSequence > 0 && { nextSequence }) };
   const create: Part = { type: 'create', path, ...dataOf(znode), kind, sequential: false, ...optional };
   // Under another ACL, the caller may not be allowed to write.
-  const marksFile = znode.isEmptyFile === true && (acl === undefined || grants(acl, [], Right.write));
+  const marksFile = znode.isEmptyFile === true && (acl === undefined || znode.isWritable === true || grants(acl, [], Right.write));
   return marksFile ? [create, { type: 'setData', path, ...dataOf(znode), version: null }] : [create];
 }
 

@@ -1,3 +1,13 @@
+import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
+
+/** Returns the reason why a path other than the root is invalid, or null. */
+export function pathProblem(path: string): string | null {
+  if (!path.startsWith('/')) return 'it does not start with /';
+  if (/\/\.{0,2}(\/|$)/.test(path)) return 'it contains a name that is empty, "." or ".."';
+  const character = forbiddenPathCharacter(path);
+  return character === null ? null : `it contains the character ${character}, which is not allowed in znode names`;
+}
+
 /** Returns true for /zookeeper and its descendants, which hold the cluster's own settings and are never copied or restored. */
 export function isReserved(path: string): boolean {
   return path === '/zookeeper' || path.startsWith('/zookeeper/');

@@ -23,6 +23,8 @@ export interface Znode {
   readonly children?: number;
   /** True for empty data whose version must not be 0, by which an export distinguishes an empty file from an empty directory. */
   readonly isEmptyFile?: boolean;
+  /** True if `acl` is known to let the caller write. */
+  readonly isWritable?: boolean;
   /** The znode that this one is a copy of. */
   readonly origin?: { readonly path: string; readonly stat: Stat };
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { GroveClient } from '@grove/client';
@@ -73,12 +74,69 @@ describe('importing a checkout', () => {
   const failure = (text: string): object => ({ code: 1, err: expect.stringContaining(text) as string });
 
   test('skips version control data, even behind a link, unless it is asked for', async () => {
-    write({ '.git/config': 'token', 'module/.git': 'gitdir: x', '.gitignore': 'x', 'CVS/notes': 'x' });
+    write({ '.git/config': 'token', 'module/.git': 'gitdir: x', '.gitkeep': 'x', 'CVS/notes': 'x' });
     symlinkSync('.git/config', join(grove.directory, 'link'));
     expect((await importing()).out.match(/^skipped .*version control/gm)).toHaveLength(3);
-    expect(Object.keys(contentsOf('/app')).sort()).toEqual(['/.gitignore', '/CVS', '/CVS/notes', '/module']);
+    expect(Object.keys(contentsOf('/app')).sort()).toEqual(['/.gitkeep', '/CVS', '/CVS/notes', '/module']);
     await importing('--force', '--include-vcs');
     expect(contentsOf('/app')['/.git/config']).toBe('token');
+  });
+
+  describe('with files that git ignores', () => {
+    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: grove.directory, stdio: 'ignore' });
+    beforeEach(() => {
+      write({ '.gitignore': '*.env\nbuild/\n', 'build/out': 'x', 'conf/.env': 'x', 'conf/added.env': 'x', 'conf/new': 'x' });
+      write({ 'conf/module/.gitignore': 'key', 'conf/module/key': 'x' });
+      git('init');
+      git('init', 'conf/module');
+      git('add', '--force', 'conf/added.env');
+    });
+
+    test.each([
+      ['conf', [], ['/added.env', '/module', '/module/.gitignore', '/new']],
+      ['.', [], ['/.gitignore', '/conf', '/conf/added.env', '/conf/module', '/conf/module/.gitignore', '/conf/new']],
+      ['build', [], ['/out']],
+      ['conf', ['--include-vcs'], expect.arrayContaining(['/.env', '/module/key']) as string[]],
+    ])('imports from %s %j what git would track', async (name, options, paths) => {
+      expect(await grove.run(['import', join(grove.directory, name), '/app', ...options])).toMatchObject({ code: 0, err: '' });
+      expect(Object.keys(contentsOf('/app')).sort()).toEqual(paths);
+    });
+
+    test('--delete keeps their znodes', async () => {
+      await client.create('/app/build/out', 'kept', { parents: true });
+      expect((await importing('--delete')).code).toBe(0);
+      expect(contentsOf('/app')['/build/out']).toBe('kept');
+    });
+
+    test('imports nothing if git fails', async () => {
+      write({ '.git/config': '[' });
+      expect(await importing()).toMatchObject(failure('git cannot tell which files'));
+      expect(contentsOf('/app')).toEqual({});
+    });
+  });
+
+  test('--delete accepts that the only file was renamed', async () => {
+    await client.create('/app/old', 'value');
+    write({ new: 'value' });
+    expect(await importing('--delete')).toMatchObject({ code: 0, err: '' });
+    expect(contentsOf('/app')).toEqual({ '/new': 'value' });
+  });
+
+  test('a second export deletes only the files of deleted znodes, and discards an edit only with --force', async () => {
+    const exporting = ['export', '/app', grove.directory];
+    const names = (): string[] => readdirSync(grove.directory, { recursive: true, encoding: 'utf8' }).sort();
+    await prepare(['/a', '/both', '/both/child', '/gone/deep', `/${'n'.repeat(256)}`], []);
+    await grove.run(exporting);
+    for (const path of ['/both/child', '/gone/deep', '/gone', `/${'n'.repeat(256)}`]) await client.delete(`/app${path}`);
+    write({ README: 'mine' });
+    expect(await grove.run(exporting)).toMatchObject({ code: 0, err: '' });
+    expect(names()).toEqual(['.📄export.json', 'README', 'a', 'both']);
+    write({ a: 'edited' });
+    await client.delete('/app/a');
+    expect(await grove.run(exporting)).toMatchObject(failure(`since the last export: ${join(grove.directory, 'a')}.`));
+    expect(await grove.run(['export', '/', grove.directory])).toMatchObject(failure('is not empty'));
+    expect((await grove.run([...exporting, '--force'])).code).toBe(0);
+    expect(names()).toEqual(['.📄export.json', 'README', 'both']);
   });
 
   test('--delete makes the changes that --dry-run lists, and keeps ephemeral znodes and those of unreadable files', async () => {

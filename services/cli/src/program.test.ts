@@ -200,7 +200,7 @@ describe('import and export', () => {
     for (const entry of readdirSync(join(root, below), { withFileTypes: true })) {
       const path = join(below, entry.name);
       if (entry.isDirectory()) Object.assign(found, { [path]: null }, contents(root, path));
-      else found[path] = readFileSync(join(root, path)).toString('base64');
+      else if (entry.name !== '.📄export.json') found[path] = readFileSync(join(root, path)).toString('base64');
     }
     return found;
   }

@@ -1,3 +1,4 @@
+import { renameSync, statSync, writeFileSync } from 'node:fs';
 import { Right, connect, digestIdentity } from '@grove/client';
 import type { Acl, GroveClient } from '@grove/client';
 import { run } from '../../../services/cli/src/program';
@@ -203,6 +204,56 @@ test('an imported queue accepts new items after the last one', async () => {
   expect((await client.create('/imported/i-', '', { sequential: true })).path).toBe('/imported/i-1500000008');
 });
 
+test('private znodes stay private through an export, an edit and an import', async () => {
+  const directory = `${cluster.directory}/secrets`;
+  const asBob = (line: string): ReturnType<typeof grove> => grove(`--auth digest:bob:secret ${line}`);
+  const aclOf = async (path: string): Promise<string> => (await asBob(`acl get ${path}`)).out;
+  await createChildren('/secrets', 1);
+  for (const path of ['key', 'empty', 'vault', 'vault/key']) await asBob(`create /secrets/${path} ${path} --acl auth::cdrwa`);
+  await asBob('set /secrets/empty ');
+  await asBob('acl set /secrets/vault auth::ra');
+  expect(await asBob(`export /secrets ${directory}`)).toMatchObject({ code: 0, err: '' });
+  expect(['', '/vault', '/key', '/.📄export.json'].map((name) => statSync(directory + name).mode & 0o777)).toEqual([
+    0o700, 0o700, 0o600, 0o600,
+  ]);
+
+  writeFileSync(`${directory}/vault/added`, 'x');
+  expect(await asBob(`import ${directory} /secrets-2`)).toMatchObject({ code: 0, err: '' });
+  for (const path of ['', '/n0', '/key', '/empty', '/vault', '/vault/key'])
+    expect(await aclOf(`/secrets-2${path}`)).toBe(await aclOf(`/secrets${path}`));
+  expect(await grove('get /secrets-2/vault/added')).toMatchObject(failure(1, 'NOAUTH'));
+  expect((await asBob(`import ${directory} /secrets-2 --dry-run`)).out).toContain('0 to create, 0 to update');
+
+  renameSync(`${directory}/key`, `${directory}/renamed`);
+  expect(await asBob(`import ${directory} /secrets-2 --delete`)).toMatchObject({ code: 0, err: '' });
+  expect(await aclOf('/secrets-2/renamed')).toBe(await aclOf('/secrets/key'));
+
+  await client.create('/secrets-3/empty', 'public', { parents: true });
+  expect(await asBob(`import ${directory} /secrets-3 --force`)).toMatchObject(failure(1, '/secrets-3/empty: everybody may read it'));
+});
+
+test("an import's undo command keeps what was written later at other paths", async () => {
+  const directory = `${cluster.directory}/shop`;
+  const importing = async (path: string): Promise<string[]> =>
+    (JSON.parse((await grove(`import ${directory} ${path} --force --json`)).out) as { undo: string }).undo.split(' && ');
+  const undo = async (commands: readonly string[]): Promise<void> => {
+    for (const command of commands) expect(await grove(command.replace('grove ', ''))).toMatchObject({ code: 0 });
+  };
+  await createChildren('/shop', 2);
+  await grove(`export /shop ${directory}`);
+  const first = await importing('/config/shop');
+  await importing('/config/mail');
+  await undo(first);
+  expect((await client.getChildren('/config')).children).toEqual(['mail']);
+
+  for (const name of ['📄data', 'n0', 'added']) writeFileSync(`${directory}/${name}`, 'new');
+  const second = await importing('/config/mail');
+  await client.setData('/config/mail/n1', 'hotfix');
+  await client.create('/config/mail/later', '');
+  await undo(second);
+  expect((await grove('tree -d /config/mail')).out).toBe('/config/mail = parent\n├── later\n├── n0 = 0\n└── n1 = hotfix\n');
+});
+
 test('a restore reports a container that is now persistent, and restores its children', async () => {
   await client.create('/kinds', '', { container: true });
   await client.create('/kinds/child', '');
@@ -243,6 +294,39 @@ describe('a move whose source changes after it was read', () => {
   }, 60_000);
 });
 
+test('cp, export, tree and ls see all of a multi or none of it', async () => {
+  const paths = ['/busy/a', '/busy/deep/er/b'];
+  for (const path of paths) await client.create(path, '0', { parents: true });
+  for (const path of paths) await client.create(`${path}-0`, '');
+  const writer = { isRunning: true };
+  const writing = (async () => {
+    for (let n = 1; writer.isRunning; n++) {
+      await client.multi(
+        paths.flatMap((path) => [
+          { type: 'setData', path, data: `${n}` } as const,
+          { type: 'delete', path: `${path}-${n - 1}` } as const,
+          { type: 'create', path: `${path}-${n}`, data: '' } as const,
+        ]),
+      );
+    }
+  })();
+  try {
+    for (let run = 0; run < 5; run++) {
+      const [copy, directory] = [`/busy-${run}`, `${cluster.directory}/busy-${run}`];
+      for (const line of [`cp -r /busy ${copy}`, `export /busy ${directory}`, `import ${directory} ${copy}-files`])
+        expect(await grove(line)).toMatchObject({ code: 0, err: '' });
+      for (const line of [`tree -d ${copy}`, `tree -d ${copy}-files`, 'tree -d /busy', 'ls -R /busy']) {
+        const { out, err } = await grove(line);
+        const numbers = out.match(/(?<=\b[ab](-| = ))\d+/g) ?? [];
+        expect([line, err, numbers]).toEqual([line, '', Array(line.startsWith('ls') ? 2 : 4).fill(numbers[0])]);
+      }
+    }
+  } finally {
+    writer.isRunning = false;
+    await writing;
+  }
+}, 60_000);
+
 test('tree sorts, escapes, limits the depth and prints JSON', async () => {
   await client.create('/tree/b/c', '\x1b[2J\n', { parents: true });
   await client.create('/tree/z', 'é'.repeat(50));
@@ -260,6 +344,7 @@ test.each([1, 50])(
   'commands refuse a subtree of %i znodes and a hidden one, and change nothing',
   async (count) => {
     const admin = superuser.args.join(' ');
+    const { zxid } = await client.create('/hiding', '');
     await createChildren('/hiding/a', count);
     await client.create('/hiding/a/secret', '');
     await grove(`${admin} access init --open`);
@@ -272,6 +357,10 @@ test.each([1, 50])(
         const { code, err } = await grove(line);
         expect({ line, code, err }).toMatchObject({ line, ...failure(1, 'can hide part of /hiding from you') });
         expect([err.includes('secret'), err.includes('--skip-hidden')]).toEqual([false, skipping.includes(line)]);
+      }
+      for (const line of ['log -r /hiding -n 0', `diff /hiding --from ${zxid - 1}`]) {
+        const { code, out } = await grove(line);
+        expect([line, code, out.includes('/hiding/a/n0'), out.includes('secret')]).toEqual([line, 0, true, false]);
       }
       expect([await client.exists('/hidden'), await contents('/hiding')]).toEqual([null, before]);
       for (const line of [...skipping.map((each) => `${each} --skip-hidden`), 'rm -r /hiding-not'])

@@ -1,9 +1,20 @@
 import { lstat, readFile, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
+import {
+  DATA_FILE,
+  METADATA_FILE,
+  METADATA_SUFFIX,
+  PATH_FILE_SUFFIX,
+  aliasOf,
+  isAlias,
+  isPathFile,
+} from '@grove/subtree/dist/export-layout';
+import { parseMetadata } from '@grove/subtree/dist/export-metadata';
+import type { Metadata } from '@grove/subtree/dist/export-metadata';
 import { forbiddenPathCharacter } from '@grove/wire';
+import type { Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
-import { DATA_FILE } from './file-kind';
-import { PATH_FILE_SUFFIX, aliasOf, isAlias } from './long-names';
+import { GitIgnored } from './git-ignored';
 import { textOfFile } from '../input/text-file';
 
 /** A file or directory to import as a znode. */
@@ -26,6 +37,10 @@ export interface Scan {
   readonly unsupported: ReadonlyMap<string, string>;
   /** The version control data that was skipped, in the same form. */
   readonly versionControl: readonly string[];
+  /** The entries that git ignores, like `unsupported`. */
+  readonly ignored: ReadonlyMap<string, string>;
+  /** The ACLs that the metadata of exports records, by relative znode path. */
+  readonly acls: ReadonlyMap<string, readonly Acl[]>;
 }
 
 const VERSION_CONTROL = ['.git', '.hg', '.svn', '.bzr', '.jj', '.sl', '.pijul', '_darcs'];
@@ -49,6 +64,9 @@ export async function scanDirectory(directory: string, includesVersionControl = 
   const entries: ScannedEntry[] = [{ source: directory, path: '', isDirectory: true, byteLength: 0 }];
   const unsupported = new Map<string, string>();
   const versionControl: string[] = [];
+  const ignored = new Map<string, string>();
+  const acls = new Map<string, readonly Acl[]>();
+  const git = new GitIgnored();
   const root = await realpath(directory);
   const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
     const names = await readdir(source, { encoding: 'buffer' });
@@ -57,6 +75,10 @@ export async function scanDirectory(directory: string, includesVersionControl = 
       const current = await realpath(link);
       if (!above.includes(current)) return visit(current, path, [...above, current]);
     }
+    const location = above.at(-1) ?? root;
+    if (!includesVersionControl) await git.enter(location, location === root);
+    const metadata = (await readMetadata(join(location, METADATA_FILE))) ?? (await readMetadata(location + METADATA_SUFFIX));
+    for (const [below, { acl }] of metadata?.znodes ?? []) if (acl !== undefined) acls.set(path + below, acl);
     names.sort((a, b) => a.compare(b));
     for (const name of names) {
       const text = name.toString('utf8');
@@ -65,7 +87,12 @@ export async function scanDirectory(directory: string, includesVersionControl = 
         entries.push({ source: join(source, text), path, isDirectory: false, isDirectoryData: true, byteLength: directoryData.size });
         continue;
       }
-      if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
+      if (text === METADATA_FILE || isPathFile(text)) continue;
+      if (text.endsWith(METADATA_SUFFIX) && names.some((each) => each.toString() + METADATA_SUFFIX === text)) continue;
+      if (git.has(join(location, text))) {
+        ignored.set(`${path}/${text}`, `${join(source, text)}: ignored by git; use --include-vcs to import it`);
+        continue;
+      }
       const problem = isAlias(text) ? null : nameProblem(name);
       if (problem !== null)
         throw new CliError(
@@ -103,7 +130,12 @@ export async function scanDirectory(directory: string, includesVersionControl = 
   // Sort by depth, because a znode that was exported under a hashed name can be scanned before its parent.
   const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
   if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));
-  return { entries, unsupported, versionControl };
+  return { entries, unsupported, versionControl, ignored, acls };
+}
+
+/** Returns null if the file does not exist. */
+export async function readMetadata(file: string): Promise<Metadata | null> {
+  return (await fileAt(file)) === null ? null : parseMetadata(textOfFile(await readFile(file), file), file);
 }
 
 /** `real` is the entry's path without symbolic links, because a link can lead into such a directory. */
@@ -119,7 +151,7 @@ export async function isVersionControl(name: string, real: string, root: string)
 async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
   const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
-  if (path.startsWith('/') && aliasOf(path) === alias) return path;
+  if (path.startsWith('/') && (await aliasOf(path)) === alias) return path;
   throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export the subtree again`);
 }
 

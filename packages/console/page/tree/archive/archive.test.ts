@@ -14,7 +14,7 @@ const read = (zip: Bytes, unwraps = true) => readArchive(new File([zip], 'in.zip
 const withMetadata = (znode: string): Bytes => zipOf({ 'app/a': '1', 'app.grove.json': `{"version": 1, "znodes": {"/a": ${znode}}}` });
 
 test('an export is read back with every property', async () => {
-  const plain = { data: utf8(''), children: 0, isEmptyFile: false, lifetime: { kind: 'persistent', ttlMs: 0 }, counter: 0 } as const;
+  const plain = { data: utf8(''), children: 0, isEmptyFile: false, lifetime: { kind: 'persistent', ttlMs: 0 } } as const;
   const long = `/${'n'.repeat(250)}`;
   const records: ZnodeRecord[] = [
     { ...plain, path: '', data: Uint8Array.of(0, 255), counter: 70, children: 4 },
@@ -40,6 +40,12 @@ test.each([
     ['/a/b', utf8('1')],
     ['/c', utf8('2')],
   ]);
+});
+
+test('reads the ACLs of an export of the CLI', async () => {
+  const metadata = '{"version": 1, "root": "/app", "znodes": {"/a": {"acl": ["user:ann:r"], "sha256": "00"}}}';
+  const { records } = await read(zipOf({ 'out/a': '1', 'out/.📄export.json': metadata }));
+  expect(records).toMatchObject([{ path: '' }, { path: '/a', acl: [{ rights: 1, identity: { scheme: 'user', id: 'ann' } }] }]);
 });
 
 test('keeps a single directory on request', async () => {

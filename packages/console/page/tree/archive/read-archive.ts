@@ -1,18 +1,26 @@
+import { pathProblem } from '@grove/subtree';
+import {
+  DATA_FILE,
+  METADATA_FILE,
+  METADATA_SUFFIX,
+  PATH_FILE_SUFFIX,
+  aliasOf,
+  isAlias,
+  isPathFile,
+} from '@grove/subtree/dist/export-layout';
+import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/dist/export-metadata';
 import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { toHex } from '../bytes';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';
-import { pathProblem } from '../transfer/check-path';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
-import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';
-import { metadataSuffix, parseMetadata, type Metadata, type ZnodeMetadata } from './metadata';
 import { readZip, zipBytesMax, type ZipEntry } from './zip-entries';
 
 export interface Archive {
   /** Parents precede their children. */
   readonly records: readonly ZnodeRecord[];
   readonly notices: readonly Notice[];
-  /** For an export of the console, the path that was exported. Otherwise `/`. */
+  /** For an export, the path that was exported. Otherwise `/`. */
   readonly source: string;
 }
 
@@ -32,7 +40,7 @@ const pathLengthMax = 16_384;
 const namesListed = 3;
 
 /**
- * Reads a zip file of a directory, by the rules of `grove import`, and applies the metadata if it is an export of the console. If `unwraps`
+ * Reads a zip file of a directory, by the rules of `grove import`, and applies the metadata if it is an export. If `unwraps`
  * is true and the file contains a single directory, that directory is the root. The directory of an export is always the root.
  */
 export async function readArchive(file: File, unwraps: boolean): Promise<Archive> {
@@ -45,12 +53,12 @@ export async function readArchive(file: File, unwraps: boolean): Promise<Archive
   const contents = new Map<string, Uint8Array | null>();
   const metadataOf = (path: string): ZnodeMetadata | undefined => metadata?.znodes.get(path);
   for (const [location, content] of files) {
-    if (location.endsWith(pathFileSuffix) && isAlias(location.slice(location.lastIndexOf('/') + 1, -pathFileSuffix.length))) continue;
+    if (location === `${root}/${METADATA_FILE}` || isPathFile(location.slice(location.lastIndexOf('/') + 1))) continue;
     const isInside = location.startsWith(`${root}/`);
     if (isSystemFile(location, content) && !(isInside && metadataOf(location.slice(root.length)) !== undefined)) {
       if (content !== null) skipped.push(location.slice(1));
     } else if (isInside) {
-      const isDirectoryData = content !== null && location.endsWith(`/${dataFile}`);
+      const isDirectoryData = content !== null && location.endsWith(`/${DATA_FILE}`);
       const path = await pathOf(isDirectoryData ? parentRecordOf(location) : location, root, files);
       if (content !== null && (contents.get(path) ?? null) !== null)
         throw new Error(`Two files contain data for ${path}. Remove one of them.`);
@@ -85,9 +93,9 @@ function isSystemFile(location: string, content: Uint8Array | null): boolean {
 function recordOf(path: string, content: Uint8Array | null, children: number, metadata: ZnodeMetadata | undefined): ZnodeRecord {
   const isEmptyFile = content?.length === 0;
   if (metadata === undefined) return { path, data: content ?? undefined, isEmptyFile, children };
-  const { noData, ...otherMetadata } = metadata;
+  const { noData, lifetime, acl, counter = 0 } = metadata;
   const data = content ?? new Uint8Array();
-  return { path, data: noData && data.length === 0 ? null : data, isEmptyFile, children, ...otherMetadata };
+  return { path, data: noData && data.length === 0 ? null : data, isEmptyFile, children, lifetime, acl, ...(counter > 0 && { counter }) };
 }
 
 function filesOf(entries: readonly ZipEntry[]): Files {
@@ -122,10 +130,12 @@ function findContent(files: Files): { readonly directory: string; readonly metad
   };
   const [only, second] = childrenOf('');
   const wrapper = only !== undefined && second === undefined && isDirectory(only) && !isAlias(only.slice(1)) ? only : '';
+  const inner = files.get(`${wrapper}/${METADATA_FILE}`) ?? null;
+  if (inner !== null) return { directory: wrapper, metadata: parseMetadata(textOfFile(inner, METADATA_FILE), METADATA_FILE) };
   const siblings = childrenOf(wrapper);
-  const location = siblings.find((each) => each.endsWith(metadataSuffix) && !isDirectory(each));
+  const location = siblings.find((each) => each.endsWith(METADATA_SUFFIX) && !isDirectory(each));
   if (location === undefined) return { directory: wrapper, metadata: null };
-  const directory = location.slice(0, -metadataSuffix.length);
+  const directory = location.slice(0, -METADATA_SUFFIX.length);
   const name = location.slice(1);
   const others = siblings.filter((each) => each !== location && each !== directory);
   // Ignoring the metadata would drop the ACLs and import the password hashes in it as data.
@@ -134,7 +144,7 @@ function findContent(files: Files): { readonly directory: string; readonly metad
     const [renamed, another] = found.filter(isDirectory);
     const remedy =
       renamed !== undefined && another === undefined
-        ? `Rename ${name} to ${renamed.slice(1)}${metadataSuffix}, or rename the directory back.`
+        ? `Rename ${name} to ${renamed.slice(1)}${METADATA_SUFFIX}, or rename the directory back.`
         : 'Add that directory, or give the metadata file the name of the exported directory.';
     throw new Error(`${name} describes the directory ${directory.slice(1)}/, but the zip file has ${listOf(found)} next to it. ${remedy}`);
   }
@@ -152,7 +162,7 @@ async function pathOf(location: string, root: string, files: Files): Promise<str
   let at = root;
   for (const name of location.slice(root.length).split('/').slice(1)) {
     at += `/${name}`;
-    path += isAlias(name) ? await pathOfAlias(name, at + pathFileSuffix, files) : `/${name}`;
+    path += isAlias(name) ? await pathOfAlias(name, at + PATH_FILE_SUFFIX, files) : `/${name}`;
   }
   const problem = path === '' ? null : path.length > pathLengthMax ? 'it is too long' : pathProblem(path);
   if (problem !== null) throw new Error(`${location.slice(1)} is not a valid znode path: ${problem}. Rename it.`);

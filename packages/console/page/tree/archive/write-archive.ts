@@ -1,12 +1,14 @@
+import { METADATA_SUFFIX, layOut } from '@grove/subtree/dist/export-layout';
+import { formatMetadata } from '@grove/subtree/dist/export-metadata';
 import { zipSync, type Zippable } from 'fflate';
 import type { Bytes } from '../bytes';
-import { parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
-import { dataFile, ExportLayout } from './export-layout';
-import { formatMetadata, metadataSuffix } from './metadata';
+import type { ZnodeRecord } from '../transfer/znode-record';
 
+/** Leaves space for the directory into which the archive is extracted, within macOS's limit of 1,023 bytes. */
+const locationBytesMax = 700;
 const UNIX = 3;
-const FILE_MODE = 0o100644;
-const DIRECTORY_MODE = 0o40755;
+const FILE_MODE = 0o100600;
+const DIRECTORY_MODE = 0o40700;
 /** Smaller files are stored uncompressed, which is much faster for many small znodes. */
 const compressedBytesMin = 256;
 
@@ -19,20 +21,15 @@ export async function writeArchive(name: string, root: string, records: readonly
   const add = (location: string, content: Uint8Array, mode = FILE_MODE): void => {
     entries[name + location] = [content, { os: UNIX, attrs: mode << 16, level: content.length < compressedBytesMin ? 0 : 3 }];
   };
-  // The root is always a directory.
-  const parents = new Set(['', ...records.map(({ path }) => parentRecordOf(path))]);
-  const layout = new ExportLayout();
-  for (const { path, data, isEmptyFile } of records) {
-    const location = await layout.assignPath(path);
-    const content = data ?? new Uint8Array();
-    if (!parents.has(path) && (content.length > 0 || isEmptyFile)) {
-      add(location, content);
-    } else {
-      add(`${location}/`, new Uint8Array(), DIRECTORY_MODE);
-      if (content.length > 0) add(`${location}/${dataFile}`, content);
-    }
-  }
-  for (const [location, path] of layout.pathFiles) add(location, new TextEncoder().encode(path));
-  add(metadataSuffix, new TextEncoder().encode(formatMetadata(root, records)));
+  const hasFile = new Map(
+    records.map(({ path, data, isEmptyFile, children }) => [path, (data?.length ?? 0) > 0 || (isEmptyFile === true && children === 0)]),
+  );
+  // Some zip tools treat a backslash as a separator.
+  const { directories, files, pathFiles } = await layOut(hasFile, locationBytesMax, (each) => each.includes('\\'));
+  const contents = new Map(records.map(({ path, data }) => [path, data]));
+  for (const location of directories) add(`${location}/`, new Uint8Array(), DIRECTORY_MODE);
+  for (const [location, path] of files) add(location, contents.get(path) ?? new Uint8Array());
+  for (const [location, path] of pathFiles) add(location, new TextEncoder().encode(path));
+  add(METADATA_SUFFIX, new TextEncoder().encode(formatMetadata(root, records)));
   return zipSync(entries);
 }

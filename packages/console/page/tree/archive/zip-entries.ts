@@ -1,7 +1,7 @@
+import { METADATA_SUFFIX } from '@grove/subtree/dist/export-layout';
 import { Uint8ArrayReader, ZipReader } from '@zip.js/zip.js/lib/zip-core-custom.js';
 import { unzipSync, ZipPassThrough, type UnzipFileInfo } from 'fflate';
 import { checkLimits, dataBytesMax, znodesMax } from '../transfer/znode-record';
-import { metadataSuffix } from './metadata';
 
 export interface ZipEntry {
   /** The name of a directory ends with a separator. */
@@ -31,7 +31,7 @@ export async function readZip(zip: Uint8Array, file: string): Promise<readonly Z
   await explained(file, () => unzipSync(zip, { filter: list, filenameDecoder }));
   const sizeOf = (some: readonly UnzipFileInfo[]): number =>
     some.reduce((sum, { originalSize, size, compression }) => sum + (compression === 0 ? size : originalSize), 0);
-  const dataBytes = sizeOf(infos.filter(({ name }) => !name.endsWith(metadataSuffix)));
+  const dataBytes = sizeOf(infos.filter(({ name }) => !name.endsWith(METADATA_SUFFIX)));
   checkLimits(file, 0, sizeOf(infos) > zipBytesMax ? Infinity : dataBytes);
   // fflate neither checks nor returns the checksum and the encryption flag. zip.js does, but is far slower at extracting small files.
   const headers = await explained(file, () => new ZipReader(new Uint8ArrayReader(zip), { filenameValidation: 'tolerant' }).getEntries());

@@ -1,14 +1,6 @@
-import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
+import { pathProblem } from '@grove/subtree';
 import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
 import { childOf, isReserved, nameOf } from '../paths';
-
-/** Returns the reason why a path other than the root is invalid, or null. */
-export function pathProblem(path: string): string | null {
-  if (!path.startsWith('/')) return 'it does not start with /';
-  if (/\/\.{0,2}(\/|$)/.test(path)) return 'it contains a name that is empty, "." or ".."';
-  const character = forbiddenPathCharacter(path);
-  return character === null ? null : `it contains the character ${character}, which is not allowed in znode names`;
-}
 
 /** Returns the path, or throws if znodes cannot be written there. */
 function checkDestination(path: string): string {

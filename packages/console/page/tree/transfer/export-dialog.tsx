@@ -49,8 +49,8 @@ export function ExportDialog({ path, onClose }: { readonly path: string; readonl
       onClose={onClose}
     >
       <p>
-        The zip file contains a directory that <code>grove import</code> accepts, and a metadata file from which the console also restores
-        kinds, ACLs and sequence counters.
+        The zip file contains a directory that <code>grove import</code> accepts, and a metadata file with the ACLs. The console also
+        restores kinds and sequence counters from it.
       </p>
       <Checkbox checked={hasAcls} onChange={change}>
         Include ACLs

@@ -8,9 +8,11 @@ import { createChroot } from '../../client/missing-chroot';
 import { suggestedCommand } from '../../client/suggested-command';
 import { Progress } from '../../output/progress';
 import { checkPermissions, checkQuotas } from './check-plan';
-import { changedPaths, loadSteps } from './import-plan';
+import { changedPaths, isChange, loadSteps } from './import-plan';
 import type { ImportPlan } from './import-plan';
 import { deleteUnchanged } from './surplus-znodes';
+
+const UNDO_COMMANDS_MAX = 20;
 
 export interface Applied {
   readonly atomic: boolean;
@@ -36,7 +38,11 @@ export async function applyPlan(
   const progress = new Progress(terminal, 'imported', { total: writes.length });
   const { transfer, atomic } = transferOf(cluster, plan, ({ written }) => progress.reach(written));
   let earlierZxid = client.lastZxid;
-  const undo = (): string | null => (hasHistory ? undoCommand(context, changedPaths(plan), earlierZxid, skipsHidden) : null);
+  const undo = (separator: string): string | null => {
+    const commands = hasHistory ? undoCommands(context, root, plan, earlierZxid, skipsHidden) : [];
+    // `grove shell` takes one command per line.
+    return commands.length === 0 ? null : commands.join(context.withShellClient === undefined ? separator : '\n  ');
+  };
   try {
     if (!atomic) {
       await checkQuotas(context, client, root, plan, atomic);
@@ -47,10 +53,11 @@ export async function applyPlan(
     if (transfer.committedZxid === null)
       await deleteUnchanged(cluster, deletions, new Progress(terminal, 'deleted', { total: deletions.length }));
     else earlierZxid = transfer.committedZxid - 1;
-    return { atomic, lowCounters, undo: undo() };
+    return { atomic: transfer.committedZxid !== null, lowCounters, undo: undo(' && ') };
   } catch (error) {
     if (transfer.stage === 'copying') {
-      const command = undo();
+      // The restore of a path that was not reached fails.
+      const command = undo('; ');
       const remedy = 'To finish it, repeat it; --expect then needs a new dry run';
       terminal.note(
         `grove: the import stopped after some of its transactions. ${remedy}${command === null ? '' : `. To undo it, run: ${command}`}`,
@@ -107,11 +114,21 @@ async function recordsHistory({ history }: GroveClient): Promise<boolean> {
   return info?.inactiveReason === '';
 }
 
-/** A restore also reverts later writes, so it is limited to the smallest subtree that contains all changes. */
-function undoCommand(context: Context, paths: readonly string[], zxid: number, skipsHidden: boolean): string | null {
-  let [root] = paths;
-  if (root === undefined) return null;
-  for (const path of paths) while (relativePath(root, path) === null) root = parentOf(root);
-  const options = ['--overwrite', '--delete-newer', '--exact', ...(skipsHidden ? ['--skip-hidden'] : [])];
-  return suggestedCommand(context, ['restore', root, '--at', String(zxid), ...options]);
+/**
+ * A restore also reverts later writes, so each command names a znode that the import has changed. If those are too many, one command names
+ * their common ancestor. Parents that were created above `root` stay, because other imports may use them.
+ */
+function undoCommands(context: Context, root: string, plan: ImportPlan, zxid: number, skipsHidden: boolean): string[] {
+  const changed = changedPaths(plan).filter((path) => relativePath(root, path) !== null);
+  const updated = new Set(plan.writes.flatMap(({ step }) => (isChange(step) && step.existing !== null ? step.path : [])));
+  const subtrees = new Set(changed.filter((path) => !updated.has(path)));
+  const paths = changed.filter((path) => path === root || !subtrees.has(parentOf(path)));
+  const restore = (path: string, ...options: readonly string[]): string =>
+    suggestedCommand(context, ['restore', path, '--at', String(zxid), '--overwrite', ...options]);
+  const whole = ['--delete-newer', '--exact', ...(skipsHidden ? ['--skip-hidden'] : [])];
+  if (paths.length <= UNDO_COMMANDS_MAX)
+    return paths.map((path) => (updated.has(path) ? restore(path, '--no-recursive') : restore(path, ...whole)));
+  let [ancestor = root] = paths;
+  for (const path of paths) while (relativePath(ancestor, path) === null) ancestor = parentOf(ancestor);
+  return [restore(ancestor, ...whole)];
 }

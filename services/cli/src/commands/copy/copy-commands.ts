@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { DATA_FILE, METADATA_FILE } from '@grove/subtree/dist/export-layout';
 import type { Command } from 'commander';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
-import { DATA_FILE } from '../../files/file-kind';
 import { homeDirectory } from '../../files/home-directory';
 import type { DirectoryImportOptions } from './import';
 import type { MirrorCommandOptions } from './mirror';
@@ -50,16 +50,20 @@ Importing a directory:
     becomes an empty znode with version 1, to distinguish it from a directory.
   - A file named ${DATA_FILE} holds the data of its directory. grove export writes this file for a znode that has
     both data and children. The file name is not a valid znode name, so it cannot conflict with a child.
-  - Version control directories, such as .git, are skipped, because they can contain credentials.
+  - Version control directories, such as .git, and the files that git ignores are skipped, because they can contain
+    credentials. If git ignores the directory itself, all its files are imported.
   - Symbolic links are followed. Dangling links, cyclic links and special files are errors.
   - A mounted Kubernetes ConfigMap or Secret is imported as its keys.
-  - --delete makes the subtree equal to the directory, but keeps ephemeral znodes and their ancestors. It fails if
-    it would delete more of the target's values (leaves, and znodes with data) than it keeps, or a child of the
-    cluster's root. --expect and --allow-bulk-delete accept such a plan.
+  - --delete makes the subtree equal to the directory, but keeps ephemeral znodes, the znodes of ignored files, and
+    their ancestors. It fails if it would delete more of the target's values (leaves, and znodes with data) than it
+    keeps or renames, or a child of the cluster's root. --expect and --allow-bulk-delete accept such a plan.
   - --dry-run fails if a permission or a quota would stop the import.
   - All changes are one transaction if they fit in a multi. Otherwise, permissions and quotas are checked first,
     deletions come last, and repeating the command completes an interrupted import.
-  - Existing znodes keep their kind, TTL and ACL. An import never writes into an ephemeral znode.
+  - A new znode gets the ACL that the export has recorded for it. Otherwise, a renamed file keeps its ACL, and any
+    other file gets that of its nearest exported directory.
+  - Existing znodes keep their kind, TTL and ACL. An import never writes into an ephemeral znode, or into a znode
+    that everybody may read if it was private in the export.
   - The import fails before its first write if a name is not valid UTF-8 or contains a character that paths do
     not allow (control characters, private use characters, emoji).
   - The import survives replica failures, including the leader's, and creates each znode exactly once.
@@ -73,8 +77,12 @@ Exporting to a directory:
     grove import reads back. The file name is not a valid znode name, so it cannot conflict with a child.
   - A name or path that is too long for the file system is replaced by a hash. The original name is stored in an
     adjacent .path file, from which grove import restores it.
-  - --force fails if the directory has files that the subtree lacks, other than version control data, because an
-    import would add them. --allow-partial keeps them.
+  - The subtree is read as of one zxid. If it changes in the meantime, that state is read from the history.
+  - Only you can read the files. ${METADATA_FILE} records the ACLs, including their password hashes, and the files.
+  - Exporting the same path into the same directory again updates those files, deletes the ones of deleted znodes,
+    and keeps all others. It requires --force if it would discard an edit.
+  - For any other directory, --force fails if it has files that the subtree lacks, other than version control data,
+    because an import would add them. --allow-partial keeps them.
   - An export of / omits /zookeeper, which holds the cluster's own settings.
 ${zooKeeperHelp}`;
 
@@ -99,7 +107,7 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .option('--no-diff', 'with --dry-run: print no values')
     .option('--expect <digest>', 'apply exactly the plan of a dry run, or fail if its files or znodes have changed; implies --force')
     .option('--allow-empty', 'import a directory that contains no files')
-    .option('--include-vcs', 'also import .git and other version control directories')
+    .option('--include-vcs', 'also import version control directories, and the files that git ignores')
     .option(
       '--from <zookeeper://host:port,.../path>',
       'copy this ZooKeeper subtree to Grove and keep copying its changes (usage: import --from URL [path])',
@@ -118,7 +126,7 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
   const exporting = program
     .command('export [path] [dir]')
     .description('export a subtree to a directory, or copy it to a running ZooKeeper (--to)')
-    .option('--force', 'export into a non-empty directory, overwriting files')
+    .option('--force', 'overwrite files that an earlier export did not write, or that were edited')
     .option(
       '--to <zookeeper://host:port,.../path>',
       'copy a Grove subtree to this ZooKeeper path and keep copying its changes (usage: export --to URL [path])',

@@ -3,9 +3,12 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { Planner, countersOfNames, missingAncestors, planStep, planningBatches, requireNoProblem } from '@grove/subtree';
 import type { Cluster, Step, Znode } from '@grove/subtree';
-import type { Stat } from '@grove/wire';
+import type { Acl, Stat } from '@grove/wire';
 import { CliError } from '../../errors/cli-error';
 import type { ScannedEntry } from '../../files/scan-directory';
+import { hashOf } from '../../files/write-export';
+import { ImportAcls } from './import-acls';
+import { valuesOf } from './surplus-znodes';
 import type { Surplus } from './surplus-znodes';
 
 /** A plan keeps this much data in memory, or one message if that is more. Further files are read again when they are needed. */
@@ -24,6 +27,8 @@ export interface ImportPlan {
   /** Parents precede their children in both lists. */
   readonly writes: readonly Write[];
   readonly deletions: readonly Surplus[];
+  /** The number of deleted znodes whose data a new znode gets. */
+  readonly renamed: number;
   /** `SOURCE-TARGET`: a hash of the files and the destination, and a hash of the changes with the state of the znodes that they affect. */
   readonly digest: string;
 }
@@ -32,26 +37,35 @@ export interface PlanRequest {
   readonly root: string;
   /** By znode path. The data file of a directory replaces the directory's entry, at the same position. */
   readonly entries: ReadonlyMap<string, ScannedEntry>;
+  /** The ACLs that an export has recorded, by znode path. */
+  readonly acls: ReadonlyMap<string, readonly Acl[]>;
   /** Null without --delete. Otherwise, a directory without a data file also loses the data of its znode. */
   readonly deletions: readonly Surplus[] | null;
   /** Identifies the cluster and the chroot. */
   readonly destination: string;
 }
 
-export async function planImport(cluster: Cluster, { root, entries, deletions, destination }: PlanRequest): Promise<ImportPlan> {
+export async function planImport(cluster: Cluster, { root, entries, acls, deletions, destination }: PlanRequest): Promise<ImportPlan> {
   const planner = new Planner(cluster, 'data');
   const counters = countersOfNames(entries.keys());
   const ancestors = await planner.plan((await missingAncestors(cluster, root)).map((path) => ({ path, data: undefined })));
   const writes: Write[] = ancestors.filter(isChange).map((step) => ({ step, bytes: 0 }));
   const sourceHash = createHash('sha256').update(JSON.stringify([destination, root, deletions !== null]));
+  const importAcls = new ImportAcls(cluster, acls, entries.keys());
+  const deletedValues = await valuesOf(cluster, deletions ?? [], new Set([...entries.values()].map(({ byteLength }) => byteLength)));
+  let renamed = 0;
   let spareBytes = Math.max(RETAINED_BYTES, cluster.limits.maxFrameBytes);
   for (const batch of planningBatches(entries, ([, { byteLength }]) => byteLength)) {
-    const steps = await planner.plan(await cluster.map(batch, ([path, entry]) => znodeOf(path, entry, counters.get(path) ?? 0)));
-    requireNoProblem(steps);
-    for (const step of steps) {
+    const znodes = await cluster.map(batch, ([path, entry]) => znodeOf(path, entry, counters.get(path) ?? 0));
+    for (const planned of await planner.plan(znodes.map((znode) => importAcls.withRecordedAcl(znode)))) {
+      const isNewFile = planned.action === 'create' && deletedValues.size > 0;
+      const original = isNewFile && planned.znode.data ? deletedValues.get(hashOf(planned.znode.data))?.pop() : undefined;
+      if (original !== undefined) renamed += 1;
+      const step = await importAcls.settle(planned, original);
+      requireNoProblem([step]);
       const { path, znode, existing } = step;
       const { data } = znode;
-      sourceHash.update(JSON.stringify([path, data?.length])).update(data ?? '');
+      sourceHash.update(JSON.stringify([path, data?.length, acls.get(path)])).update(data ?? '');
       if (deletions !== null && data === undefined && existing !== null && existing.stat.dataLength > 0) {
         writes.push({ step: planStep({ ...znode, data: new Uint8Array(0) }, { ...existing, dataDiffers: true }, 'data'), bytes: 0 });
       } else if (step.action !== 'unchanged') {
@@ -68,7 +82,7 @@ export async function planImport(cluster: Cluster, { root, entries, deletions, d
     (deletions ?? []).map(({ path, stat }) => JSON.stringify([path, stateOf(stat)])).sort(),
   ];
   const parts = [sourceHash.digest('hex'), hashOf(JSON.stringify(changes))];
-  return { writes, deletions: deletions ?? [], digest: parts.map((part) => part.slice(0, DIGEST_PART_LENGTH)).join('-') };
+  return { writes, deletions: deletions ?? [], renamed, digest: parts.map((part) => part.slice(0, DIGEST_PART_LENGTH)).join('-') };
 }
 
 /** Returns false for a step that at most raises a sequence counter. */
@@ -104,8 +118,4 @@ export async function* loadSteps(cluster: Cluster, writes: readonly Write[]): As
 async function znodeOf(path: string, { source, isDirectory, isDirectoryData }: ScannedEntry, counter: number): Promise<Znode> {
   const data = isDirectory ? undefined : await readFile(source);
   return { path, data, counter, isEmptyFile: data?.length === 0, ...(!isDirectory && isDirectoryData !== true && { children: 0 }) };
-}
-
-function hashOf(data: Uint8Array | string): string {
-  return createHash('sha256').update(data).digest('hex');
 }

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import type { Cluster } from '@grove/subtree';
 import { absolutePath } from '@grove/subtree';
+import type { Acl } from '@grove/wire';
 import { fullPath, isReservedIn } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
@@ -39,7 +40,8 @@ interface Source {
   readonly files: readonly ScannedEntry[];
   readonly folders: number;
   readonly skipped: readonly string[];
-  /** The znodes of files that cannot be imported, which --delete keeps. */
+  readonly acls: ReadonlyMap<string, readonly Acl[]>;
+  /** The znodes of files that git ignores or that cannot be imported, which --delete keeps. */
   readonly protectedRoots: ReadonlySet<string>;
 }
 
@@ -49,12 +51,18 @@ export async function importDirectory(context: Context, directory: string, path:
   if (options.expect !== undefined && !/^[\da-f]{16}-[\da-f]{16}$/.test(options.expect))
     throw usageError('--expect requires the digest at the end of the output of --dry-run');
   const source = await readSource(context, directory, path, options);
-  const { entries, skipped, protectedRoots } = source;
+  const { entries, acls, skipped, protectedRoots } = source;
   await withCluster(context, async (cluster, client) => {
     checkSizes(source.files, cluster.limits.maxDataBytes);
     if (options.delete === true) await requireVisibleSubtree(context, client, path, options.skipHidden);
     const deletions = options.delete === true ? await surplusZnodes(cluster, path, entries, protectedRoots) : null;
-    const plan = await planImport(cluster, { root: path, entries, deletions, destination: `${client.clusterId ?? ''}${context.chroot}` });
+    const plan = await planImport(cluster, {
+      root: path,
+      entries,
+      acls,
+      deletions,
+      destination: `${client.clusterId ?? ''}${context.chroot}`,
+    });
     if (options.expect !== undefined) requireExpected(plan, options.expect);
     if (options.dryRun === true) {
       await rehearsePlan(context, cluster, client, path, plan);
@@ -99,8 +107,9 @@ async function readSource(context: Context, directory: string, root: string, opt
     entries: new Map(entries.map((entry) => [entry.path, entry])),
     files,
     folders: entries.length - files.length,
-    skipped: [...problems, ...scan.versionControl],
-    protectedRoots: new Set([...scan.unsupported.keys()].map((path) => absolutePath(root, path))),
+    skipped: [...problems, ...scan.versionControl, ...scan.ignored.values()],
+    acls: new Map([...scan.acls].map(([path, acl]) => [absolutePath(root, path), acl])),
+    protectedRoots: new Set([...scan.unsupported.keys(), ...scan.ignored.keys()].map((path) => absolutePath(root, path))),
   };
 }
 
@@ -124,13 +133,13 @@ async function refuseOverwrite(
   throw new CliError(`${root} is not empty; review the changes with --dry-run, or use --force to write into it`);
 }
 
-function checkDeletions(context: Context, root: string, { entries, files }: Source, { writes, deletions }: ImportPlan): void {
+function checkDeletions(context: Context, root: string, { entries, files }: Source, { writes, deletions, renamed }: ImportPlan): void {
   const steps = writes.map(({ step }) => step);
   const cleared = steps.filter(({ path, setsData, existing }) => setsData && existing !== null && entries.get(path)?.isDirectory === true);
   const created = new Set(steps.filter(({ existing }) => existing === null).map(({ path }) => path));
   const paths = [...deletions, ...cleared].map(({ path }) => path);
-  const lost = cleared.length + deletions.filter(({ stat }) => stat.numChildren === 0 || stat.dataLength > 0).length;
-  const kept = files.filter(({ path }) => !created.has(path)).length;
+  const lost = cleared.length + deletions.filter(({ stat }) => stat.numChildren === 0 || stat.dataLength > 0).length - renamed;
+  const kept = files.filter(({ path }) => !created.has(path)).length + renamed;
   refuseBulkDeletion(context, root, { paths, lost, kept }, 'review the plan with --dry-run and apply it with --expect, or ');
 }
 
@@ -144,7 +153,7 @@ function printResult({ terminal, output }: Context, path: string, source: Source
   for (const line of skipped) terminal.out(`skipped ${line}\n`);
   terminal.out(`imported ${contents} into ${path}${deleted === undefined ? '' : `, and deleted ${plural(deleted, 'znode')}`}\n`);
   if (!atomic) terminal.out('the changes did not fit in one transaction, so they were applied in several\n');
-  if (undo !== null) terminal.out(`to undo the import and any later change in that subtree, run:\n  ${undo}\n`);
+  if (undo !== null) terminal.out(`to undo the import, and any later change at these paths, run:\n  ${undo}\n`);
 }
 
 function checkSizes(files: readonly ScannedEntry[], bytesMax: number): void {

@@ -3,6 +3,7 @@ import { ErrorCode, SubtreeError, byDepth, deletePart, walk } from '@grove/subtr
 import type { Cluster } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { Stat } from '@grove/wire';
+import { hashOf } from '../../files/write-export';
 import type { Progress } from '../../output/progress';
 
 export interface Surplus {
@@ -33,6 +34,23 @@ export async function surplusZnodes(
     }
   }
   return [...surplus].map(([path, stat]) => ({ path, stat }));
+}
+
+/** Returns the znodes that an export would write as files of the given sizes, by the hash of their data. */
+export async function valuesOf(cluster: Cluster, znodes: readonly Surplus[], sizes: ReadonlySet<number>): Promise<Map<string, Surplus[]>> {
+  const values = new Map<string, Surplus[]>();
+  const files = znodes.filter(
+    ({ stat }) => sizes.has(stat.dataLength) && (stat.dataLength > 0 || (stat.numChildren === 0 && stat.version !== 0)),
+  );
+  const hashes = await cluster.map(files, async ({ path }) =>
+    hashOf((await cluster.read({ type: 'getData', path, watch: false }))?.data ?? ''),
+  );
+  for (const [index, znode] of files.entries()) {
+    const same = values.get(hashes[index] ?? '') ?? [];
+    same.push(znode);
+    values.set(hashes[index] ?? '', same);
+  }
+  return values;
 }
 
 /** Deletes the znodes, children first. Throws at the first one that has changed since it was listed, or that may not be deleted. */

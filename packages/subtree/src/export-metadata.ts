@@ -1,18 +1,18 @@
-import type { Lifetime } from '@grove/subtree';
 import type { Acl } from '@grove/wire';
-import { pathProblem } from '../transfer/check-path';
-import type { ZnodeRecord } from '../transfer/znode-record';
+import { pathProblem } from './paths';
+import type { Lifetime, Znode } from './znode';
 
-/** The metadata file of an export. It lies next to the exported directory, where `grove import` does not see it. */
+/** The metadata file of an export. Its paths are relative to the exported znode. */
 
-export const metadataSuffix = '.grove.json';
 const formatVersion = 1;
 /** The letters of the permission bits, lowest bit first, as in the CLI. */
 const letters = ['r', 'w', 'c', 'd', 'a'];
 const ttlMsMax = 2 ** 40 - 1;
 const sequenceMax = 2 ** 31 - 1;
 
-export interface ZnodeMetadata extends Pick<ZnodeRecord, 'acl' | 'counter'> {
+export interface ZnodeMetadata extends Pick<Znode, 'acl' | 'counter'> {
+  /** The hash of the znode's file, by which a later `grove export` recognizes a file that it may replace. */
+  readonly sha256?: string | undefined;
   readonly lifetime: Lifetime;
   readonly noData: boolean;
 }
@@ -25,14 +25,15 @@ export interface Metadata {
 }
 
 /** Returns JSON with one line per znode. Default values are omitted. */
-export function formatMetadata(root: string, records: readonly ZnodeRecord[]): string {
-  const lines = records.map(({ path, data, lifetime, acl, counter: nextSequence = 0 }) => {
+export function formatMetadata(root: string, records: readonly (Znode & Pick<ZnodeMetadata, 'sha256'>)[]): string {
+  const lines = records.map(({ path, data, lifetime, acl, counter: nextSequence = 0, sha256 }) => {
     const fields = {
       ...(lifetime?.kind !== 'persistent' && { kind: lifetime?.kind }),
       ...(lifetime?.kind === 'ttl' && { ttlMs: lifetime.ttlMs }),
       ...(data === null && { noData: true }),
       ...(nextSequence > 0 && { nextSequence }),
       acl: acl?.map(formatEntry),
+      sha256,
     };
     return `    ${JSON.stringify(path || '/')}: ${JSON.stringify(fields)}`;
   });
@@ -50,7 +51,8 @@ export function parseMetadata(text: string, file: string): Metadata {
     const entries = new Map(
       Object.entries(fieldsOf(znodes)).map(([path, value]) => {
         location = `The entry "${path}" in ${file}`;
-        if (!path.startsWith('/')) throw new Error('the path must start with /');
+        const problem = path === '/' ? null : pathProblem(path);
+        if (problem !== null) throw new Error(problem);
         return [path === '/' ? '' : path, parseZnode(value)];
       }),
     );
@@ -67,7 +69,9 @@ function parseZnode(value: unknown): ZnodeMetadata {
     noData = false,
     nextSequence = 0,
     acl,
-  } = fieldsOf(value, ['kind', 'ttlMs', 'noData', 'nextSequence', 'acl']);
+    sha256,
+  } = fieldsOf(value, ['kind', 'ttlMs', 'noData', 'nextSequence', 'acl', 'sha256']);
+  if (sha256 !== undefined && typeof sha256 !== 'string') throw new Error('"sha256" must be a string');
   if (typeof kind !== 'string' || !['persistent', 'container', 'ttl'].includes(kind))
     throw new Error('"kind" must be "persistent", "container" or "ttl"');
   if (kind !== 'ttl' && ttlMs !== undefined) throw new Error('"ttlMs" requires the kind "ttl"');
@@ -78,6 +82,7 @@ function parseZnode(value: unknown): ZnodeMetadata {
     noData,
     counter: integerOf('nextSequence', nextSequence, 0, sequenceMax),
     acl: acl?.map(parseEntry),
+    sha256,
   };
 }
 

@@ -1,0 +1,72 @@
+/** The file names of an export. They contain a character that znode names cannot, so they never collide, and names need no escaping. */
+
+declare const crypto: { readonly subtle: { digest(algorithm: string, data: Uint8Array): Promise<ArrayBuffer> } };
+declare class TextEncoder {
+  encode(text: string): Uint8Array;
+}
+
+/** The file in a directory that holds the data of the directory's own znode. */
+export const DATA_FILE = '\u{1F4C4}data';
+/** The metadata that `grove export` writes into its directory. The dot hides it from wildcards. */
+export const METADATA_FILE = '.\u{1F4C4}export.json';
+/** The console writes the metadata next to the directory, under the directory's name with this suffix. */
+export const METADATA_SUFFIX = '.grove.json';
+/** The suffix of the file that holds the real path of a znode that is stored under an alias. */
+export const PATH_FILE_SUFFIX = '.path';
+const ALIAS_PREFIX = '\u{1F4C4}long-';
+const NAME_BYTES_MAX = 255;
+/** The most that a layout adds to a location of `bytesMax`: an alias, and a suffix or the data file. */
+export const RESERVED_PATH_BYTES = 64;
+
+/** Locations are relative to the exported directory, such as `/a/b`. The empty location is that directory. */
+export interface Layout {
+  /** Parents precede their children. */
+  readonly directories: readonly string[];
+  /** The path of the znode whose data each file holds. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The content of each `.path` file. */
+  readonly pathFiles: ReadonlyMap<string, string>;
+}
+
+export function isAlias(name: string): boolean {
+  return name.startsWith(ALIAS_PREFIX) && /^[0-9a-f]{32}$/.test(name.slice(ALIAS_PREFIX.length));
+}
+
+export function isPathFile(name: string): boolean {
+  return name.endsWith(PATH_FILE_SUFFIX) && isAlias(name.slice(0, -PATH_FILE_SUFFIX.length));
+}
+
+/** Returns the file name for a znode whose name or path is too long. `path` is relative to the directory that contains the file. */
+export async function aliasOf(path: string): Promise<string> {
+  const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(path)));
+  return ALIAS_PREFIX + [...hash.subarray(0, 16)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+/**
+ * Assigns files and directories to znodes. `hasFile` has their relative paths, parents first. `needsAlias` selects further names that the
+ * destination cannot store.
+ */
+export async function layOut(
+  hasFile: ReadonlyMap<string, boolean>,
+  bytesMax: number,
+  needsAlias: (name: string) => boolean = () => false,
+): Promise<Layout> {
+  const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
+  const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
+  const parents = new Set(['', ...[...hasFile.keys()].map(parentOf)]);
+  const [directories, files, pathFiles] = [new Map<string, string>(), new Map<string, string>(), new Map<string, string>()];
+  for (const [path, isFile] of hasFile) {
+    const parent = directories.get(parentOf(path)) ?? '';
+    const name = path.slice(path.lastIndexOf('/') + 1);
+    let location = path === '' ? '' : `${parent}/${name}`;
+    if (bytesOf(name) > NAME_BYTES_MAX || bytesOf(location) > bytesMax || needsAlias(name)) {
+      // If the parent's location is too long already, the subtree continues at the top of the export.
+      const [directory, relative] = bytesOf(parent) <= bytesMax ? [parent, `/${name}`] : ['', path];
+      location = `${directory}/${await aliasOf(relative)}`;
+      pathFiles.set(location + PATH_FILE_SUFFIX, `${relative}\n`);
+    }
+    if (parents.has(path) || !isFile) directories.set(path, location);
+    if (isFile) files.set(parents.has(path) ? `${location}/${DATA_FILE}` : location, path);
+  }
+  return { directories: [...directories.values()], files, pathFiles };
+}
