@@ -14,8 +14,11 @@ export interface Release {
   readonly hasRecipes: boolean;
 }
 
-/** The commit of the latest release, 0.5.0. Only its programs are recorded. */
-export const LATEST_COMMIT = '2c1565c1';
+/** The commit of the latest release, 0.6.0. Only its programs are recorded. */
+export const LATEST_COMMIT = '380f627a';
+
+/** The highest feature level of the latest release. */
+export const LATEST_LEVEL = 8;
 
 /** The releases whose data is recorded, oldest first. */
 export const RELEASES = [
@@ -24,7 +27,8 @@ export const RELEASES = [
   { commit: 'a8e2c236', featureLevel: 4, hasRecipes: true },
   { commit: '626f32d8', featureLevel: 5, hasRecipes: true },
   { commit: 'e8a65a00', featureLevel: 6, hasRecipes: true },
-  { commit: LATEST_COMMIT, featureLevel: 7, hasRecipes: true },
+  { commit: '2c1565c1', featureLevel: 7, hasRecipes: true },
+  { commit: LATEST_COMMIT, featureLevel: LATEST_LEVEL, hasRecipes: true },
 ] as const satisfies readonly Release[];
 
 /** The releases that have a history and continuous backups. */

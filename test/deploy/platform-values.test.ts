@@ -59,9 +59,14 @@ for (const helm of ['helm', 'helm3']) {
       const copy = join(directory, helm);
       cpSync(chartDirectory, copy, { recursive: true });
       cpSync(join(releasedProgram(ReleasedFile.chart), 'values.yaml'), join(copy, 'values.yaml'));
-      const values = { ...allPods, tls: { mode: 'cert-manager' }, monitoring: { enabled: true }, superuser: { existingSecret: 'admin' } };
-      const releasedDefaults = { restartOnMemoryResize: false };
-      expect(template(copy, values, [AS_INSTALL])).toEqual(template(chartDirectory, { ...releasedDefaults, ...values }, [AS_INSTALL]));
+      const values = {
+        ...allPods,
+        tls: { mode: 'cert-manager' },
+        networkPolicy: { enabled: true },
+        monitoring: { enabled: true },
+        superuser: { existingSecret: 'admin' },
+      };
+      expect(template(copy, values, [AS_INSTALL])).toEqual(template(chartDirectory, values, [AS_INSTALL]));
     },
     60_000,
   );

@@ -12,7 +12,7 @@ export const Login = {
   bob: { scheme: 'password', credential: 'bob:second' },
 } as const satisfies Record<string, Auth>;
 
-/** Creates an access policy with users, roles, allow rules and a deny rule, and the znodes that it protects. */
+/** Creates an access policy with users, roles, allow rules, a deny rule and a revoked certificate, and the znodes that it protects. */
 export async function writeAccessPolicy(library: Library, admin: GroveClient): Promise<void> {
   await admin.create('/billing/keys', 'private', { parents: true });
   await library.createPolicy(admin, {
@@ -32,6 +32,7 @@ export async function writeAccessPolicy(library: Library, admin: GroveClient): P
   await library.changePolicy(admin, (policy) => ({
     ...policy,
     rules: [...policy.rules, { path: '/billing/keys', who: 'user:bob', deny: ALL }],
+    revoked: [{ key: 'ab'.repeat(32), subject: 'CN=leaked' }],
   }));
   await admin.create('/billing/by-role', 'its ACL names a role', {
     acl: [{ rights: library.Right.all, identity: { scheme: 'role', id: 'billing' } }],

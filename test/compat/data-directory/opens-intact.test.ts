@@ -8,7 +8,13 @@ import { until } from '../../cluster/until';
 import { RELEASES, type Release } from '../release';
 import { expectPastRestorable, expectRecordedAnswers } from './history-checks';
 import { listAll, persistentContents, type ListedZnode, type Listing } from './listing';
-import { expectHoldsRenewed, expectPolicyEnforced, expectRecipesContinue, expectWaiterAdmitted } from './recipe-checks';
+import {
+  expectHoldsRenewed,
+  expectPolicyEnforced,
+  expectRecipesContinue,
+  expectServedRecipesContinue,
+  expectWaiterAdmitted,
+} from './recipe-checks';
 import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 import { nextChanges, type RecordedState } from './recorded-state';
 
@@ -39,11 +45,11 @@ async function list(cluster: GroveCluster): Promise<Listing> {
 }
 
 /** Checks that every replica has reached the recorded state checksum (`digest`) while it replayed its log. */
-async function expectRecordedDigest(cluster: GroveCluster, state: RecordedState): Promise<void> {
+async function expectRecordedDigest(cluster: GroveCluster, state: RecordedState, release: Release): Promise<void> {
   await cluster.waitSameDigest();
   for (const id of cluster.ids) {
     const { appliedIndex, znodes, sessions, featureLevel } = await cluster.status(id);
-    expect(featureLevel).toBe(FEATURE_LEVEL_MIN);
+    expect(featureLevel).toBe(Math.max(FEATURE_LEVEL_MIN, release.featureLevel));
     expect(cluster.readLog(id)).toContain(state.digest);
     expect({ znodes, sessions }).toEqual({
       znodes: Object.keys(state.listing.znodes).length,
@@ -63,6 +69,14 @@ async function expectRecordedSessions(cluster: GroveCluster, state: RecordedStat
     expect(response.identities.map((identity) => `${identity.scheme}:${identity.id}`)).toEqual(expect.arrayContaining([...identities]));
     const owned = await unary.call<{ paths: string[] }>('GetEphemerals', { call: session });
     expect(owned.paths.sort()).toEqual(ephemerals);
+  }
+  if (state.closingSession !== undefined) {
+    const { id, secret } = state.closingSession;
+    const renewal = unary.call('KeepAlive', { session_id: id, session_secret: Buffer.from(secret, 'base64') });
+    await expect(renewal).rejects.toMatchObject({
+      reason: 'CONNECTIONLOSS',
+      message: expect.stringContaining('has closed the session') as string,
+    });
   }
   unary.close();
 }
@@ -119,6 +133,7 @@ async function expectFeaturesKept(cluster: GroveCluster, state: RecordedState, {
   };
   await expectAsRecorded();
   await expectRecipesContinue(cluster);
+  if (featureLevel >= 8) await expectServedRecipesContinue(cluster);
   await expectRestartSurvived(cluster);
   await expectAsRecorded();
   await expectWaiterAdmitted(cluster, holds);
@@ -138,7 +153,9 @@ async function expectRemovals(cluster: GroveCluster, state: RecordedState): Prom
   await until('expired znodes are removed', REAPED_MS, async () =>
     (await Promise.all(REAPED.map((path) => client.exists(path)))).every((stat) => stat === null),
   );
-  const gone = [...REAPED, ...state.sessions.flatMap(({ ephemerals }) => ephemerals)];
+  // From 0.6.0, the release itself deleted the expired TTL znode before it was recorded.
+  const reaped = REAPED.filter((path) => path in state.listing.znodes);
+  const gone = [...reaped, ...state.sessions.flatMap(({ ephemerals }) => ephemerals)];
   const left = Object.keys((await listAll(client)).znodes);
   expect(
     Object.keys(before.znodes)
@@ -168,7 +185,7 @@ describe.each(RELEASES)('data stored by release $commit', (release) => {
       });
       if (crashes) await crashDuringRaise(cluster);
       await start(cluster);
-      await expectRecordedDigest(cluster, state);
+      await expectRecordedDigest(cluster, state, release);
       await expectRecordedSessions(cluster, state);
       await expectRecordedTree(cluster, state);
       await expectWritesAccepted(cluster, state);
@@ -188,3 +205,14 @@ describe.each(RELEASES)('data stored by release $commit', (release) => {
     expect(persistentContents(await listAll(await connectAs(cluster, SUPERUSER_AUTH)))).toEqual(persistentContents(state.listing));
   }, 120_000);
 });
+
+test.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 8))(
+  'a cluster that release $commit initialized as closed stays closed',
+  async ({ commit }) => {
+    const { cluster, state } = await openRecording(commit, 'closed.br', 1);
+    await start(cluster);
+    expect(await list(cluster)).toEqual(state.listing);
+    await expect(connectAs(cluster).then((client) => client.getData('/secret'))).rejects.toMatchObject({ name: 'NOAUTH' });
+  },
+  60_000,
+);

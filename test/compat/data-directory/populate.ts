@@ -1,6 +1,7 @@
-import { rejects } from 'node:assert/strict';
+import { equal, rejects } from 'node:assert/strict';
 import type * as ClientPackage from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { callJson } from '../hold-call';
 
 type Client = typeof ClientPackage;
 
@@ -118,4 +119,26 @@ export async function deleteAsOwner(library: Client, endpoints: readonly string[
   await rejects(remove('kept', true), library.GroveError);
   await rejects(remove('released', false), { name: 'NOAUTH' });
   await remove('released', true);
+}
+
+/**
+ * Makes the writes whose outcome or stored response depends on feature level 8: with a live and an ended lock session, a put with another
+ * ACL, and a multi whose large response is stored apart from its request ID.
+ */
+export async function writeGuarded(library: Client, endpoints: readonly string[], client: GroveClient, path: string): Promise<void> {
+  await client.create(path, 'x'.repeat(1_000));
+  await library.writeOnce(endpoints, {
+    type: 'multi',
+    parts: [
+      { type: 'getData', path },
+      { type: 'setData', path, data: 'read', version: 0 },
+    ],
+  });
+  const acl = [{ rights: library.Right.read, identity: library.anyone }];
+  await rejects(client.put(path, 'refused', { acl }), { name: 'INVALIDACL' });
+  const underLock = (lockSessionId: number): Promise<unknown> =>
+    callJson(endpoints[0] ?? '', 'CoordinationService/SetData', { path, data: btoa('locked'), call: { lockSessionId } });
+  await underLock(client.sessionId);
+  await rejects(underLock(1), /LOCKEXPIRED/);
+  equal((await client.getData(path, { consistency: 'linearizable' })).stat.version, 2);
 }

@@ -1,8 +1,9 @@
 /** Checks of the access policy, the locks and the recipe data in a recorded cluster of three replicas. */
 import { connectRecipes, WaitTimeoutError } from '@grove/recipes';
 import type { GroveCluster } from '../../cluster/grove-cluster';
-import { hold } from '../hold-call';
+import { callJson, hold } from '../hold-call';
 import { Login } from './access-policy';
+import { DOUBLE_BARRIER, SERVED_QUEUE } from './recipe-data';
 import type { RecordedHold } from './recorded-state';
 import { connectAs } from './recorded-cluster';
 
@@ -60,4 +61,17 @@ export async function expectWaiterAdmitted(cluster: GroveCluster, holds: readonl
   expect(released.state).toBe('HOLD_STATE_LOST');
   const admitted = await hold(cluster.endpoint(1), { ...waiter.request, token: waiter.token, waitMs: 10_000 });
   expect(admitted).toMatchObject({ state: 'HOLD_STATE_HELD', token: waiter.token });
+}
+
+/** Takes the recorded item of the server's queue, and completes the group of the recorded participant. Both stay held. */
+export async function expectServedRecipesContinue(cluster: GroveCluster): Promise<void> {
+  const call = (method: string, request: object): Promise<unknown> =>
+    callJson(cluster.endpoint(1), `RecipeService/${method}`, { ...request, timeoutMs: 3_600_000, waitMs: 5_000 });
+  const held = { state: 'HOLD_STATE_HELD' };
+  expect(await call('TakeItem', { path: SERVED_QUEUE, id: 'a-worker-after-the-upgrade' })).toMatchObject({
+    ...held,
+    data: btoa('retried'),
+    attempt: 2,
+  });
+  expect(await call('EnterBarrier', { ...DOUBLE_BARRIER, id: 'a-participant-after-the-upgrade' })).toMatchObject(held);
 }

@@ -1,5 +1,5 @@
 import type { Recipes } from '@grove/recipes';
-import { hold, type HoldRequest } from '../hold-call';
+import { callJson, hold, type HoldRequest } from '../hold-call';
 import { Login } from './access-policy';
 import type { RecordedHold } from './recorded-state';
 
@@ -49,4 +49,16 @@ export async function writeHolds(endpoint: string, timeoutMs: number): Promise<R
     holds.push({ request, state, token, znode });
   }
   return holds;
+}
+
+export const SERVED_QUEUE = '/recipes/served-queue';
+export const DOUBLE_BARRIER = { path: '/recipes/double-barrier', members: 2 } as const;
+
+/** Uses the server's queue and double barrier. Leaves an item that has failed once, and a participant that waits for a second one. */
+export async function writeServedRecipes(endpoint: string, timeoutMs: number): Promise<void> {
+  await callJson(endpoint, 'RecipeService/PutItem', { path: SERVED_QUEUE, id: 'recorded-queue-item', data: base64('retried') });
+  const worker = { path: SERVED_QUEUE, id: 'recorded-failing-worker' };
+  const { token } = await callJson<{ token: string }>(endpoint, 'RecipeService/TakeItem', { ...worker, timeoutMs });
+  await callJson(endpoint, 'RecipeService/ReleaseItem', { ...worker, token });
+  await callJson(endpoint, 'RecipeService/EnterBarrier', { ...DOUBLE_BARRIER, id: 'recorded-participant', timeoutMs, waitMs: 1 });
 }

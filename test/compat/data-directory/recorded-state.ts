@@ -34,6 +34,8 @@ export interface RecordedState {
   readonly history?: RecordedHistory;
   /** The state at `history.moments.earlier`. Absent below feature level 4. */
   readonly earlierListing?: Listing;
+  /** A session that an operator has closed, and that waits for the end of its locks' validity. Absent below feature level 8. */
+  readonly closingSession?: RecordedSession;
   /** A saved watch cursor (base64), and the changes under `/watched` that were made after the cursor's position. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
 }

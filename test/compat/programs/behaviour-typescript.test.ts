@@ -28,7 +28,7 @@ describe.each([
           await until('the write is applied', 10_000, async () => (await admin.exists(heartbeat)) !== null);
           await admin.put(config, 'new');
           network.cut();
-          expect((await calls)[0].text).toBe(name === 'current' ? 'old' : 'new');
+          expect((await calls)[0].text).toBe('old');
         } finally {
           await Promise.all([client.close(), admin.close()]);
           network.close();

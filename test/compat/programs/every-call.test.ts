@@ -1,16 +1,17 @@
 import * as clientNow from '@grove/client';
 import * as recipesNow from '@grove/recipes';
 import { shareCluster } from '../../cluster/with-cluster';
-import { everyCall as chroots } from '../2c1565c1/typescript/chroots';
-import { everyCall as client } from '../2c1565c1/typescript/client';
-import { everyCall as history } from '../2c1565c1/typescript/history';
-import { everyCall as recipes } from '../2c1565c1/typescript/recipes';
-import { everyCall as retries } from '../2c1565c1/typescript/retries';
+import { everyCall as chroots } from '../380f627a/typescript/chroots';
+import { everyCall as client } from '../380f627a/typescript/client';
+import { everyCall as guards } from '../380f627a/typescript/guards';
+import { everyCall as history } from '../380f627a/typescript/history';
+import { everyCall as recipes } from '../380f627a/typescript/recipes';
+import { everyCall as retries } from '../380f627a/typescript/retries';
 import { emptyTree } from '../empty-tree';
 import { releasedLibrary, type Library } from '../release';
 
 const SUPERUSER = { user: 'admin', password: 'secret' };
-const PROGRAMS = { client, recipes, history, retries, chroots };
+const PROGRAMS = { client, recipes, history, retries, chroots, guards };
 
 // Each client has its own cluster, because some programs use fixed request IDs.
 describe.each([

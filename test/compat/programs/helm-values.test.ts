@@ -12,17 +12,6 @@ const UNPINNED = /^(credential|digest|summary|description|expr)$/;
 /** The name of a Job ends with a hash of its pod, which includes the image's version. */
 const POD_HASH = /(?<=-backup-volume)-[\da-f]{6}$/;
 
-/** The released chart runs two commands by their earlier names. */
-const withCurrentCommands = (arg: string): string => (arg === 'snapshot' ? 'backup' : arg.replace('grove delete ', 'grove rm '));
-
-/** Parts of the released chart that served only earlier releases: a label, and a NetworkPolicy peer for their recovery Job. */
-const REMOVED_LABEL = 'grove/peers-of';
-const REMOVED_PEER = JSON.stringify({ podSelector: { matchLabels: { 'app.kubernetes.io/name': 'grove-recover' } } });
-/** The Role's new rule for the bootstrap record, which has an upgrade step. */
-const isAddedRule = (item: unknown): boolean => JSON.stringify((item as { resources?: unknown }).resources) === '["configmaps"]';
-/** Such a lock node is now refused. */
-const REMOVED_ALERT = '/GroveLockIgnored';
-
 /** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
 function nameOf(item: unknown): string | undefined {
   const {
@@ -37,23 +26,20 @@ function nameOf(item: unknown): string | undefined {
 
 /** Prepares rendered objects for a partial match: lists of named items become maps, so that a later chart may add items. */
 function comparable(value: unknown, version: string): unknown {
-  if (typeof value === 'string') return withCurrentCommands(value).replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
+  if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
     return Object.fromEntries(
-      Object.entries(value)
-        .filter(([key]) => key !== REMOVED_LABEL)
-        .map(([key, item]) => {
-          if (key === 'volumeClaimTemplates')
-            return [key, JSON.stringify((item as { metadata: object; spec: object }[]).map(withClaimDefaults))];
-          if (IMMUTABLE.includes(key)) return [key, JSON.stringify(item)];
-          return [key, UNPINNED.test(key) ? typeof item : comparable(item, version)];
-        }),
+      Object.entries(value).map(([key, item]) => {
+        if (key === 'volumeClaimTemplates')
+          return [key, JSON.stringify((item as { metadata: object; spec: object }[]).map(withClaimDefaults))];
+        if (IMMUTABLE.includes(key)) return [key, JSON.stringify(item)];
+        return [key, UNPINNED.test(key) ? typeof item : comparable(item, version)];
+      }),
     );
   }
-  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER && nameOf(item) !== REMOVED_ALERT && !isAddedRule(item));
-  const names = compared.map(nameOf);
-  const items = compared.map((item) => comparable(item, version));
+  const names = value.map(nameOf);
+  const items = value.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
   return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
 }
@@ -78,10 +64,7 @@ function render(chart: string, valuesFile: string): object {
         writeFileSync(file, values);
         const released = render(releasedProgram(ReleasedFile.chart), file);
         expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
-        // The upgrade steps, which keep the released defaults. The values override them.
-        const upgradeStep = join(directory, 'upgrade-step.yaml');
-        writeFileSync(upgradeStep, '{ tls: { mode: disabled }, networkPolicy: { enabled: false } }');
-        expect(render(chartDirectory, `${upgradeStep},${file}`)).toMatchObject(released);
+        expect(render(chartDirectory, file)).toMatchObject(released);
       } finally {
         rmSync(directory, { recursive: true });
       }

@@ -6,24 +6,9 @@ import { ReleasedFile, releasedProgram } from '../release';
 type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
 
 const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', 'data-dir': '/data' } as const;
-const SETTING_COUNT = 119;
+const SETTING_COUNT = 107;
 /** Released settings that the replica now refuses. */
-const REMOVED: readonly string[] = [
-  'append-message-max-bytes',
-  'append-window-bytes',
-  'block-max-bytes',
-  'client-connection-streams-max',
-  'client-keepalive-ms',
-  'client-keepalive-timeout-ms',
-  'kubernetes-interval-ms',
-  'log-cache-bytes',
-  'peer-backlog-max-bytes',
-  'peer-keepalive-ms',
-  'peer-keepalive-timeout-ms',
-  'peer-redial-max-ms',
-  'quick-election-delay-max-ms',
-  'zookeeper-enforce-quota',
-];
+const REMOVED: readonly string[] = [];
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
@@ -146,12 +131,15 @@ describe('replica settings of the latest release', () => {
     expect(documented).toHaveLength(SETTING_COUNT);
   });
 
-  it.each(documented.filter(({ flag }) => REMOVED.includes(flag)))('--$flag is refused with the advice to remove it', ({ flag, value }) => {
-    const args = required.flatMap((setting) => [`--${setting.flag}`, setting.value]);
-    const refusal = (name: string): object => ({ type: 'mistake', message: expect.stringMatching(`${name} .*remove it`) as string });
-    expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? []].flat(), {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
-    expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? 'true' }, 'grove-0', '1')).toEqual(refusal(variableOf(flag)));
-  });
+  for (const { flag, value } of documented.filter((setting) => REMOVED.includes(setting.flag)))
+    it(`--${flag} is refused with the advice to remove it`, () => {
+      const args = required.flatMap((setting) => [`--${setting.flag}`, setting.value]);
+      const refusal = (name: string): object => ({ type: 'mistake', message: expect.stringMatching(`${name} .*remove it`) as string });
+      expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? []].flat(), {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
+      expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? 'true' }, 'grove-0', '1')).toEqual(
+        refusal(variableOf(flag)),
+      );
+    });
 
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(
     '%s keeps its meaning as a flag and as an environment variable',
@@ -166,12 +154,8 @@ describe('replica settings of the latest release', () => {
         if (releasedResult.type !== 'configuration')
           throw new Error(`the release refuses these settings: ${JSON.stringify(releasedResult)}`);
         // Ignore the highest supported feature level: it is not a setting, and a later version may raise it.
-        const { mayFormAlone: form, ...options } = releasedResult.configuration.engine as object as { mayFormAlone: boolean };
-        const engine = { ...options, form, featureLevel: FEATURE_LEVEL_NEWEST };
-        const zooKeeper = Object.fromEntries(
-          Object.entries(releasedResult.configuration.zooKeeper).filter(([name]) => name !== 'enforcesQuota'),
-        );
-        const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine, zooKeeper } };
+        const engine = { ...releasedResult.configuration.engine, featureLevel: FEATURE_LEVEL_NEWEST };
+        const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine } };
         expect(replicaNow.readConfiguration(flags, environment, 'grove-0', '1')).toMatchObject(expected);
       }
     },

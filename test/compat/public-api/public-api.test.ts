@@ -7,7 +7,7 @@ import { TypeScriptApi } from './typescript-api';
 jest.setTimeout(300_000);
 
 /** The members that were removed on purpose. Each has an upgrade step in docs/releases.md. */
-const REMOVED = [/strictReadOrder/, /strict_read_order/, /Pending\.is_strict/];
+const REMOVED: readonly RegExp[] = [];
 
 function recordedApi(language: string): string[] {
   return readFileSync(recordedFile(LATEST_COMMIT, `api-${language}.txt`), 'utf8')

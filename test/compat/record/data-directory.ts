@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import type * as ClientPackage from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
+import { until } from '../../cluster/until';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { Login, writeAccessPolicy } from '../data-directory/access-policy';
-import { deleteAsOwner, failWrites, populate } from '../data-directory/populate';
+import { deleteAsOwner, failWrites, populate, writeGuarded } from '../data-directory/populate';
 import { changePast, purgeSecret, queryHistory, restorePast, writePast } from '../data-directory/recorded-history';
 import {
   BACKUP_FILE,
@@ -16,7 +17,7 @@ import {
   type RecordedState,
 } from '../data-directory/recorded-state';
 import { listAll } from '../data-directory/listing';
-import { writeHolds, writeRecipeData } from '../data-directory/recipe-data';
+import { writeHolds, writeRecipeData, writeServedRecipes } from '../data-directory/recipe-data';
 import { readDirectory, type Files } from '../pack';
 import { releasedCommand } from '../programs/run-commands';
 import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
@@ -30,24 +31,34 @@ const SNAPSHOT_EVERY = 150;
 /** The number of log bytes between snapshots. It is small enough that the log has several segments. */
 const SNAPSHOT_EVERY_BYTES = 65_536;
 const CHANGES = 330;
+const AS_SUPERUSER = { auth: [{ scheme: 'digest', credential: `${SUPERUSER.user}:${SUPERUSER.password}` }] };
+
+function dataFiles(cluster: GroveCluster): (readonly [string, Uint8Array])[] {
+  return cluster.ids.flatMap((id) =>
+    [...readDirectory(cluster.dataDirectory(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
+  );
+}
+
+/** Runs the released CLI, and rejects if it fails. */
+async function runReleased(args: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<void> {
+  const code = await releasedCommand().run(args, environment, {
+    out: () => undefined,
+    note: (line) => console.error(line),
+    progress: () => undefined,
+    isInteractive: false,
+    readStdin: () => Promise.resolve(new Uint8Array(0)),
+    interrupted: new Promise(() => undefined),
+  });
+  if (code !== 0) throw new Error(`grove ${args.join(' ')} exited with ${code}`);
+}
 
 /** Runs the released `grove backup save`, and returns the file. */
 async function saveBackup(cluster: GroveCluster): Promise<Uint8Array> {
-  const { run } = releasedCommand();
   const file = join(cluster.directory, BACKUP_FILE);
-  const code = await run(
-    ['backup', 'save', file],
-    { GROVE_ENDPOINTS: cluster.endpoints().join(','), GROVE_AUTH: `digest:${SUPERUSER.user}:${SUPERUSER.password}` },
-    {
-      out: () => undefined,
-      note: (line) => console.error(line),
-      progress: () => undefined,
-      isInteractive: false,
-      readStdin: () => Promise.resolve(new Uint8Array(0)),
-      interrupted: new Promise(() => undefined),
-    },
-  );
-  if (code !== 0) throw new Error(`grove backup save exited with ${code}`);
+  await runReleased(['backup', 'save', file], {
+    GROVE_ENDPOINTS: cluster.endpoints().join(','),
+    GROVE_AUTH: `digest:${SUPERUSER.user}:${SUPERUSER.password}`,
+  });
   return readFileSync(file);
 }
 
@@ -87,7 +98,9 @@ export async function recordDataDirectories(
     await populate(library, endpoints, clients);
     await deleteAsOwner(library, endpoints, anna, '/owned');
     await failWrites(library, endpoints, anna);
+    await writeGuarded(library, endpoints, anna, '/guarded');
     await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
+    await writeServedRecipes(cluster.endpoint(1), DAY_MS);
     await writeAccessPolicy(library, admin);
     const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
     await alice.create('/billing/alice', 'logged in by password', { ephemeral: true });
@@ -118,6 +131,11 @@ export async function recordDataDirectories(
     // The earlier deletions and failures are in a snapshot by now. These are replayed from the log.
     await deleteAsOwner(library, endpoints, bert, '/recipes/owned');
     await failWrites(library, endpoints, bert);
+    await writeGuarded(library, endpoints, bert, '/recipes/guarded');
+    const closing = await open();
+    await closing.create('/recipes/closing', '', { ephemeral: true });
+    const closingSession = await describeSession(closing);
+    await library.terminateSession(cluster.endpoint(1), closing.sessionId, { ...AS_SUPERUSER, noWait: true });
     const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
     const backup = await saveBackup(cluster);
 
@@ -138,24 +156,56 @@ export async function recordDataDirectories(
       sessions,
       sessionCount,
       holds,
+      closingSession,
       clusterId: admin.clusterId ?? '',
       history: { moments, answers },
       earlierListing,
       watched: { cursor, changes },
     };
     await cluster.killAll();
-    const dataFiles = cluster.ids.flatMap((id) =>
-      [...readDirectory(cluster.dataDirectory(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
-    );
     const backupFiles = [...readDirectory(backupDirectory)].map(([path, bytes]) => [`${CONTINUOUS_DIRECTORY}/${path}`, bytes] as const);
     const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
     return {
-      directories: new Map<string, Uint8Array>([stateFile, ...dataFiles]),
+      directories: new Map<string, Uint8Array>([stateFile, ...dataFiles(cluster)]),
       backup: new Map<string, Uint8Array>([stateFile, [BACKUP_FILE, backup]]),
       continuousBackup: new Map<string, Uint8Array>([stateFile, ...backupFiles]),
     };
   } finally {
     await cluster.close();
     rmSync(backupDirectory, { recursive: true });
+  }
+}
+
+/** Initializes a replica that has TLS, and returns its data directory. Its log still has the block that closed the new cluster. */
+export async function recordClosedCluster(): Promise<Files> {
+  const library = releasedLibrary();
+  const certificates = newDataDirectory('recorded-certificates');
+  await runReleased(['tls', 'init', '127.0.0.1', '--dir', certificates]);
+  const server = join(certificates, 'hosts', '127.0.0.1', 'server');
+  const cluster = await GroveCluster.make({
+    name: 'recording',
+    replicas: 1,
+    program: releasedProgram(ReleasedFile.replica),
+    flags: { 'superuser-digest': library.digestIdentity(SUPERUSER.user, SUPERUSER.password).id },
+    env: {
+      GROVE_FORM: 'false',
+      GROVE_CLIENT_TLS_CERT: `${server}.crt`,
+      GROVE_CLIENT_TLS_KEY: `${server}.key`,
+      GROVE_CLIENT_ALLOW_PLAINTEXT: 'true',
+    },
+  });
+  try {
+    cluster.startAll();
+    await until('the cluster is initialized', 30_000, () => library.initializeCluster(cluster.endpoint(1), AS_SUPERUSER));
+    await cluster.waitReady();
+    const admin = await library.connect({ endpoints: cluster.endpoints(), ...AS_SUPERUSER });
+    await admin.create('/secret', 'only for the superuser');
+    const state = { peerAddresses: [cluster.peerAddress(1)], listing: await listAll(admin) } satisfies Partial<RecordedState>;
+    await admin.close();
+    await cluster.killAll();
+    return new Map([['state.json', Buffer.from(JSON.stringify(state))], ...dataFiles(cluster)]);
+  } finally {
+    await cluster.close();
+    rmSync(certificates, { recursive: true });
   }
 }

@@ -7,7 +7,7 @@ import { COMMANDS_FILE } from '../programs/recorded-commands';
 import { TypeScriptApi } from '../public-api/typescript-api';
 import { LATEST_COMMIT, recordedFile } from '../release';
 import { recordCommands } from './commands';
-import { recordDataDirectories } from './data-directory';
+import { recordClosedCluster, recordDataDirectories } from './data-directory';
 import { bundlePrograms } from './programs';
 
 const USAGE = `Usage: node .config/scripts/run-built.mjs test/dist/compat/record/main.js (--checkout DIR | --commands)
@@ -43,6 +43,7 @@ async function recordRelease(checkout: string): Promise<void> {
   writeApi('typescript', new TypeScriptApi(checkout).list());
   for (const language of LANGUAGES) writeApi(language.name, await listApi(language, checkout));
   write('programs.br', pack(await bundlePrograms(checkout)));
+  write('closed.br', pack(await recordClosedCluster()));
   write('alone.br', pack((await recordDataDirectories(1)).directories));
   const { directories, backup, continuousBackup } = await recordDataDirectories(3);
   write('three.br', pack(directories));

@@ -1,13 +1,16 @@
-import { encodeLogin } from '@grove/tree';
+import { KEY_MARKER_PREFIX, encodeLogin } from '@grove/tree';
 import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodePolicy, rightNames } from '@grove/wire';
 import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
 import type { SeededRandom } from '@grove/test-kit';
 import type { LoggedEntry } from './entry-bytes';
 
 const USER = { name: 'alice', id: '0123456789abcdef', password: `$scrypt$ln=15,r=8,p=3$${'A'.repeat(22)}$${'A'.repeat(43)}` };
-/** Subjects for random access rules. `role:missing` names an undefined role, which makes the policy invalid. */
-const SUBJECTS = ['world:anyone', 'auth:', 'user:alice', 'group:staff', 'role:team', 'ip:10.0.0.0/29', 'role:missing'];
+/** Subjects for random access rules. `role:missing` names an undefined role, which makes the policy invalid. So does the wildcard, from feature level 8. */
+const SUBJECTS = ['world:anyone', 'auth:', 'user:alice', 'group:staff', 'role:team', 'ip:10.0.0.0/29', 'role:missing', 'group:*'];
 const PATHS = ['/', '/w', '/w/n1', '/q', '/e', '/k', '/a'];
+const REVOKED_KEY = 'ab'.repeat(32);
+/** Marks a caller whose certificate some of the policies revoke. */
+export const KEY_MARKER = KEY_MARKER_PREFIX + REVOKED_KEY;
 
 /** Returns a password or token login in its log entry encoding. */
 export function randomLogin(random: SeededRandom, timeMs: number): string {
@@ -34,6 +37,7 @@ export function randomPolicyWrite(random: SeededRandom): LoggedEntry {
       { name: 'team', members: ['group:staff'] },
     ],
     rules: [{ path: '/', who: random.chance(0.7) ? 'world:anyone' : 'auth:', allow: rightNames }, rule(), rule()],
+    ...(random.chance(0.2) && { revoked: [{ key: REVOKED_KEY, subject: 'CN=leaked' }] }),
   };
   const [path, data] = [POLICY_PATH, encodePolicy(policy)];
   const operation = random.pick<Operation>([

@@ -15,6 +15,8 @@ export interface LoggedEntry {
   readonly requestId?: Uint8Array;
   readonly caller?: readonly string[];
   readonly quotaWarnsOnly?: boolean;
+  readonly lockSessionId?: number;
+  readonly responseBytesMax?: number;
 }
 
 export interface LoggedOrigin {
@@ -47,6 +49,8 @@ export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedE
   writer.zigzagField(9, entry.refusalCode ?? 0);
   for (const identity of entry.caller ?? []) writer.presentStringField(10, identity);
   writer.booleanField(11, entry.quotaWarnsOnly ?? false);
+  writer.integerField(12, entry.lockSessionId ?? 0);
+  writer.integerField(13, entry.responseBytesMax ?? 0);
   writer.endMessage(message);
   writer.endMessage(group);
   return writer.take();

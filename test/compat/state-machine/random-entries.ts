@@ -13,10 +13,10 @@ import {
   type RestoreFields,
 } from '@grove/wire';
 import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
-import { Feature, type Tree } from '@grove/tree';
+import { CLOSING_MARKER, Feature, ZOOKEEPER_MARKER, type Tree } from '@grove/tree';
 import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
-import { randomLogin, randomPolicyWrite } from './access-entries';
+import { KEY_MARKER, randomLogin, randomPolicyWrite } from './access-entries';
 import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-bytes';
 import { randomExport, randomImport } from './import-entries';
 
@@ -24,6 +24,15 @@ import { randomExport, randomImport } from './import-entries';
 const LATER_KINDS = [EntryKind.import, EntryKind.purge, 100];
 const ADDRESSES = ['ip:10.0.0.1', 'ip:10.0.0.9', 'ip:fe80::1'];
 const NO_PERMISSIONS: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
+/** From feature level 8, the response of this multi is stored apart from its request ID. */
+const LARGE_RESPONSE: Operation = {
+  type: 'multi',
+  parts: [
+    { type: 'create', path: '/large', data: new Uint8Array(300), kind: 'persistent', sequential: false },
+    { type: 'getData', path: '/large' },
+    { type: 'delete', path: '/large', version: null },
+  ],
+};
 
 export interface RandomEntry {
   readonly timeMs: number;
@@ -66,9 +75,10 @@ export class RandomEntries {
     return this.featureLevel >= Feature.accessPolicy;
   }
 
-  /** Returns an identity that a client has authenticated as. */
+  /** Returns an identity that a client has authenticated as, or a marker that a replica adds. */
   private identity(): string {
     const { random } = this;
+    if (random.chance(0.1)) return random.pick([CLOSING_MARKER, KEY_MARKER, ZOOKEEPER_MARKER]);
     return this.hasPolicies && random.chance(0.5) ? randomLogin(random, this.timeMs) : digestOf(random.pick(USERS));
   }
 
@@ -124,6 +134,15 @@ export class RandomEntries {
     return random.chance(0.4) ? this.unaryWrite() : this.sessionWrite(tree);
   }
 
+  /** Returns the fields of a write that take effect from feature level 8. Some of the lock sessions have ended. */
+  private guards(): Pick<LoggedEntry, 'lockSessionId' | 'responseBytesMax'> {
+    const { random } = this;
+    return {
+      lockSessionId: random.chance(0.1) ? random.pick(this.sessions) : 0,
+      responseBytesMax: random.chance(0.3) ? 1 + random.below(2_000) : 0,
+    };
+  }
+
   private sessionOpen(): LoggedEntry {
     const { random } = this;
     const identities = random.chance(0.5) ? [random.pick(ADDRESSES)] : [];
@@ -155,10 +174,11 @@ export class RandomEntries {
     const { random } = this;
     const entry: LoggedEntry = {
       kind: EntryKind.command,
-      operation: this.operation(this.workload.plainWrite()),
+      operation: this.operation(random.chance(0.1) ? LARGE_RESPONSE : this.workload.plainWrite()),
       caller: random.chance(0.5) ? [random.pick(ADDRESSES), this.identity()] : [],
       ...(random.chance(0.2) && { sessionId: random.pick(this.sessions) }),
       quotaWarnsOnly: random.chance(0.3),
+      ...this.guards(),
     };
     if (random.chance(0.5)) return entry;
     const identified = { ...entry, requestId: random.bytes(random.chance(0.95) ? 16 : 5) };
@@ -181,6 +201,7 @@ export class RandomEntries {
       sequence,
       acknowledgedSequence: random.chance(0.3) ? Math.max(0, last - random.below(4)) : 0,
       quotaWarnsOnly: random.chance(0.3),
+      ...this.guards(),
     };
     const kind = random.next();
     if (kind < 0.05) return { ...numbers, kind: EntryKind.noop, operation: new Uint8Array(0), refusalCode: random.pick([-125, -127, -8]) };
@@ -238,7 +259,8 @@ function withRestoreFields(operation: Operation, random: SeededRandom): Operatio
 /** Adds an entry without permissions to each ACL. */
 function withEmptyAclEntry(operation: Operation): Operation {
   const and = (acl: readonly Acl[] | undefined): readonly Acl[] => [...(acl ?? []), NO_PERMISSIONS];
-  if (operation.type === 'setAcl' || operation.type === 'create') return { ...operation, acl: and(operation.acl) };
+  if (operation.type === 'setAcl' || operation.type === 'create' || operation.type === 'put')
+    return { ...operation, acl: and(operation.acl) };
   if (operation.type !== 'multi') return operation;
   return { ...operation, parts: operation.parts.map((part) => (part.type === 'create' ? { ...part, acl: and(part.acl) } : part)) };
 }

@@ -2,7 +2,7 @@ import * as treeNow from '@grove/tree';
 import type { ChangeRecord, Outcome, SnapshotCursor, Tree, TreeOptions } from '@grove/tree';
 import * as wireNow from '@grove/wire';
 import { SeededRandom } from '@grove/test-kit';
-import { RELEASES, ReleasedFile, releasedProgram } from '../release';
+import { LATEST_LEVEL, ReleasedFile, releasedProgram } from '../release';
 import { encodeBlock, withoutWording } from './entry-bytes';
 import { RandomEntries, type RandomEntry } from './random-entries';
 
@@ -14,7 +14,6 @@ interface Version {
 
 /** The number of seeds for each feature level. */
 const SEEDS = 20;
-const HIGHEST_LEVEL = Math.max(...RELEASES.map(({ featureLevel }) => featureLevel));
 const STEPS = 400;
 /** Tree limits, set low enough that the workload reaches them. */
 const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxBytes: 20_000 };
@@ -176,7 +175,7 @@ function compare(featureLevel: number, seed: number, seen: Coverage): void {
 
 const upTo = (last: number): number[] => [...Array(last + 1).keys()];
 
-describe.each(upTo(HIGHEST_LEVEL))('at feature level %i', (featureLevel) => {
+describe.each(upTo(LATEST_LEVEL))('at feature level %i', (featureLevel) => {
   const seen = new Coverage();
 
   it.each(upTo(SEEDS - 1))(
@@ -189,6 +188,7 @@ describe.each(upTo(HIGHEST_LEVEL))('at feature level %i', (featureLevel) => {
     expect([...seen.codes]).toEqual(
       expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
     );
+    expect(seen.codes.has(wireNow.ErrorCode.LOCKEXPIRED)).toBe(featureLevel >= treeNow.Feature.lockSession);
     expect(seen.levels).toContain(featureLevel);
     expect(seen.retryLevels).toContain(featureLevel);
     expect(seen.importPhases.has('finished')).toBe(featureLevel >= treeNow.Feature.zookeeperImport);

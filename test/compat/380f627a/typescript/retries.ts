@@ -1,5 +1,5 @@
 /**
- * A program that follows the documentation of 0.5.0. It uses request IDs, conditional HTTP requests and the writer filter.
+ * A program that follows the documentation of 0.6.0. It uses request IDs, conditional HTTP requests and the writer filter.
  * Never edit it: it must keep compiling against the current types, and run unchanged.
  *
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.

@@ -1,4 +1,4 @@
-// A program written for the Go client of 0.5.0. Never edit it: it must keep compiling, and run unchanged.
+// A program written for the Go client of 0.6.0. Never edit it: it must keep compiling, and run unchanged.
 //
 // Usage: client ENDPOINT. The replica must be empty.
 package main
@@ -138,6 +138,8 @@ func recipes(ctx context.Context, client *grove.Client) {
 	is(service.Wait(ctx, func() bool {
 		return slices.ContainsFunc(service.Instances(), func(node grove.Node) bool { return string(node.Data) == "a:81" })
 	}), nil)
+	instance, found := service.Random()
+	equal(found && string(instance.Data) == "a:81", true)
 }
 
 func history(ctx context.Context, client *grove.Client) {

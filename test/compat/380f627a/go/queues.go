@@ -1,4 +1,4 @@
-// A program written for the Go client of 0.5.0. Never edit it: it must keep compiling, and run unchanged.
+// A program written for the Go client of 0.6.0. Never edit it: it must keep compiling, and run unchanged.
 //
 // Usage: queues ENDPOINT. The replica must be empty.
 package main

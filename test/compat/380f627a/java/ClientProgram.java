@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program written for the Java client of 0.5.0. Never edit it: it must keep compiling, and run unchanged.
+ * A program written for the Java client of 0.6.0. Never edit it: it must keep compiling, and run unchanged.
  *
  * <p>Usage: ClientProgram ENDPOINT. The replica must be empty.
  */
@@ -59,6 +59,8 @@ public class ClientProgram {
             System.out.println("ok locks");
             electionsAndServices(grove);
             System.out.println("ok elections_and_services");
+            futuresAndQueues(grove);
+            System.out.println("ok futures_and_queues");
         }
     }
 
@@ -138,6 +140,32 @@ public class ClientProgram {
                 var service = grove.discover("/services")) {
             registration.update(bytes("a:81"));
             eventually(() -> service.instances().stream().map(Node::text).toList(), List.of("a:81"));
+        }
+    }
+
+    private static void futuresAndQueues(GroveClient grove) throws Exception {
+        grove.async().put("/ordered", bytes("first"));
+        equal(grove.async().get("/ordered").get().text(), "first");
+        equal(grove.async().unordered().exists("/none").get(), Optional.empty());
+        equal(grove.counter("/counter").add(2), 2L);
+
+        var queue = grove.queue("/queues/mail");
+        queue.put(bytes("hello"));
+        queue.take(item -> {
+            equal(item.attempt(), 1);
+            item.onCompletion(Op.create("/sent", item.data()));
+        });
+        equal(grove.get("/sent").text(), "hello");
+        equal(queue.size(), 0);
+
+        var barrier = grove.barrier("/maintenance");
+        barrier.create();
+        equal(barrier.await(Duration.ZERO), false);
+        barrier.remove();
+        barrier.await();
+        try (var member = grove.doubleBarrier("/round", 1).enter()) {
+            equal(member.isHeld(), true);
+            member.leave();
         }
     }
 

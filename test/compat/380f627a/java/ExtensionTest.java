@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A test written for the JUnit extension of 0.5.0. Never edit it: it must keep compiling, and run unchanged. */
+/** A test written for the JUnit extension of 0.6.0. Never edit it: it must keep compiling, and run unchanged. */
 class ExtensionTest {
     @RegisterExtension
     static final GroveExtension grove = new GroveExtension();

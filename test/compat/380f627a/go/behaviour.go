@@ -1,4 +1,4 @@
-// A program written for the Go client of 0.5.0. It checks behaviour that the signatures do not show, such as
+// A program written for the Go client of 0.6.0. It checks behaviour that the signatures do not show, such as
 // retries. Never edit a check: it must keep compiling, and run unchanged.
 //
 // Usage: behaviour ENDPOINT. The checks run concurrently, each below a znode of its own.

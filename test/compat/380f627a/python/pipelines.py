@@ -1,4 +1,4 @@
-"""A program written for the Python client of 0.5.0. Never edit it: it must keep running unchanged.
+"""A program written for the Python client of 0.6.0. Never edit it: it must keep running unchanged.
 
 Usage: pipelines.py ENDPOINT. The replica must be empty.
 """

@@ -1,4 +1,4 @@
-# Values written for the chart of 0.5.0, one installation per document. Never edit this file.
+# Values written for the chart of 0.6.0, one installation per document. Never edit this file.
 # The defaults.
 {}
 ---
@@ -8,14 +8,14 @@ spreadAcrossZones: true
 resources:
   requests: { cpu: "1", memory: 1Gi }
   limits: { memory: 2Gi }
-superuser: { enabled: true, existingSecret: admin }
+superuser: { existingSecret: admin }
 backup: { enabled: true }
 ---
 # An installation that was taken over from the manifests, with cert-manager and a generated superuser.
 manifestSelector: true
 replicaCount: 1
 tls: { mode: cert-manager, extraDnsNames: [grove.example.com] }
-superuser: { enabled: true }
+networkPolicy: { enabled: false }
 clusterDomain: example.internal
 ---
 # Every other value.
@@ -103,6 +103,7 @@ containerSecurityContext: { runAsUser: 2000 }
 # Required client certificates, a pinned image, a writable migration, and objects that are managed elsewhere.
 image: { registry: registry.example, digest: "sha256:0000000000000000000000000000000000000000000000000000000000000000" }
 tls: { mode: cert-manager, issuerRef: { name: company, kind: ClusterIssuer }, requireClientCertificates: true }
+networkPolicy: { enabled: true }
 superuser: { enabled: true, existingSecret: admin }
 zookeeper: { enabled: true }
 migration: { enabled: true, statefulSet: zk, writable: true, affinity: preferred }
@@ -121,5 +122,10 @@ monitoring: { enabled: true }
 image: { repository: "registry.example/grove@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
 settings: { lag-max-ms: 5000 }
 ---
-# A restart after an in-place resize.
-restartOnMemoryResize: true
+# No restart after an in-place resize, and certificates with another lifetime and name.
+restartOnMemoryResize: false
+tls: { mode: auto, lifetimeMinutes: 43200, extraDnsNames: [grove.example.com] }
+---
+# No TLS, with a generated superuser.
+tls: { mode: disabled }
+superuser: { enabled: true }

@@ -1,5 +1,5 @@
 /**
- * A program that follows the documentation of 0.5.0. It uses the recipes, JSON over HTTP and the administrative calls.
+ * A program that follows the documentation of 0.6.0. It uses the recipes, JSON over HTTP and the administrative calls.
  * Never edit it: it must keep compiling against the current types, and run unchanged.
  *
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.

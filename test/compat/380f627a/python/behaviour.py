@@ -1,4 +1,4 @@
-"""Programs written for the Python client of 0.5.0. They must keep running unchanged.
+"""Programs written for the Python client of 0.6.0. They must keep running unchanged.
 
 Usage: behaviour.py ENDPOINT. The replica must be empty, and GROVE_COMMAND must name the `grove` command. The cases run
 concurrently, and each prints "ok NAME" or "failed NAME".
