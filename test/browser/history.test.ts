@@ -112,7 +112,7 @@ describeInBrowser('the History tab in a browser', () => {
     await entry('Deleted /burst/app').filter({ hasNotText: 'descendants' }).getByRole('button', { name: 'Restore to before' }).click();
     await dialog().getByText('would also bring back 100 znodes').waitFor();
     await press('Restore 1 znode');
-    await dialog().getByText('The restore is incomplete: 1 restored, 100 not restored.').waitFor();
+    await dialog().getByText('The restore is incomplete: restored 1 znode, 100 not restored.').waitFor();
     await dialog().getByRole('button', { name: 'Preview zxid' }).click();
     await press('Restore 100 znodes');
     await dialog().getByText('Restored 100 znodes.').waitFor();
@@ -128,15 +128,15 @@ describeInBrowser('the History tab in a browser', () => {
     await dialog().locator('ins', { hasText: 'new' }).waitFor();
     await dialog().getByLabel('Overwrite').check();
     await dialog().getByLabel('Delete znodes').check();
-    await dialog().getByRole('button', { name: 'Restore 3 znodes' }).waitFor();
+    await dialog().getByRole('button', { name: 'Restore 2 znodes and delete 1' }).waitFor();
     await client.setData('/edited/b', 'newest');
-    await press('Restore 3 znodes');
-    await dialog().getByText('The restore is incomplete: 2 restored, 1 not restored.').waitFor();
+    await press('Restore 2 znodes and delete 1');
+    await dialog().getByText('The restore is incomplete: restored 1 znode and deleted 1, 1 not restored.').waitFor();
     await dialog().getByText('/edited/b').waitFor();
     expect([await textOf('/edited/a'), await textOf('/edited/b'), await client.exists('/edited/c')]).toEqual(['old', 'newest', null]);
   });
 
-  test('undoes a move without reverting unrelated later changes', async () => {
+  test('undoes a whole move from its destination, without reverting unrelated later changes', async () => {
     await client.put('/top/x', 'moved', { parents: true });
     await client.create('/bystander', 'old');
     await client.multi([
@@ -146,13 +146,18 @@ describeInBrowser('the History tab in a browser', () => {
       { type: 'delete', path: '/top' },
     ]);
     await Promise.all([client.setData('/bystander', 'new'), client.create('/later', 'kept')]);
-    await openHistory('/');
-    await entry('Deleted /top, created /top2').getByRole('button', { name: 'Restore to before' }).click();
+    await openHistory('/top2');
+    await entry('Created /top2 and 1 descendant').getByRole('button', { name: 'Restore to before' }).click();
     await dialog().getByText('select Delete to remove the other copy').waitFor();
     await dialog().getByLabel('Overwrite').check();
     await dialog().getByLabel('Delete znodes').check();
-    await press('Restore 4 znodes');
-    await dialog().getByText('Restored 4 znodes.').waitFor();
+    const whole = dialog().getByLabel('Undo the whole write, which also changed /top');
+    await whole.uncheck();
+    await dialog().getByText('/top was moved to /top2').waitFor();
+    expect(await dialog().getByRole('button', { name: 'Restore', exact: true }).isDisabled()).toBe(true);
+    await whole.check();
+    await press('Restore 2 znodes and delete 2');
+    await dialog().getByText('Restored 2 znodes and deleted 2.').waitFor();
     expect(await Promise.all(['/top/x', '/bystander', '/later'].map(textOf))).toEqual(['moved', 'new', 'kept']);
     expect(await client.exists('/top2')).toBeNull();
   });

@@ -59,5 +59,10 @@ export interface HistoryQueries {
    * at `to`; the earlier Stat of a deleted znode has its highest counter. Fails with NOAUTH if the caller may not read the root; other znodes that it may not read have a null Stat.
    */
   diffForRestore(request: DiffRequest, context: QueryContext): AsyncIterable<DiffResponse>;
+  /**
+   * Lists all changes of each write in the period that both stored data in the request's subtree and deleted a znode outside it, as a move
+   * does. For use inside the replica only.
+   */
+  crossingWrites(request: DiffRequest, context: QueryContext): AsyncIterable<ListChangesResponse>;
   missedEvents(request: MissedEventsRequest, context: QueryContext): AsyncIterable<MissedEvents>;
 }

@@ -149,6 +149,47 @@ test('cp and backup restore copy a large sequence counter in one write', async (
   }
 });
 
+describe('restore at the destination of a move', () => {
+  const undo = (path: string, zxid: number, ...more: readonly string[]) =>
+    grove(['restore', path, '--at', zxid, '--overwrite', '--delete-newer', '--yes', ...more]);
+
+  test('keeps the only copy until the source is back', async () => {
+    const { zxid } = await client.create('/origin/key', 'only', { parents: true });
+    await grove(['mv', '/origin', '/target']);
+    const refusal = /INCOMPLETE: .*\/origin was moved to \/target at zxid \d+, .*nothing was changed; first restore \/origin/;
+    for (const options of [[], ['--dry-run']])
+      expect(await undo('/target', zxid, ...options)).toMatchObject({ code: 1, err: expect.stringMatching(refusal) as string });
+    await expect(client.history.restore('/target', zxid, { deleteNewer: true, allowPartial: true })).rejects.toThrow(refusal);
+    const body = JSON.stringify({ path: '/target', at: { zxid }, deleteNewer: true });
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
+    expect(await (await fetch(`http://${cluster.endpoint(1)}/grove.v1.HistoryService/Restore`, request)).text()).toMatch(refusal);
+    await client.create('/origin/key', 'other', { parents: true });
+    expect(await undo('/target', zxid)).toMatchObject({ code: 1, err: expect.stringContaining('/origin/key was moved') as string });
+    expect(await grove(['get', '/target/key'])).toMatchObject({ out: 'only' });
+
+    expect(await undo('/origin', zxid)).toMatchObject({ code: 0 });
+    expect(await undo('/target', zxid)).toMatchObject({ code: 0, out: 'deleted 2 znodes\n' });
+    expect(await grove(['get', '/origin/key'])).toMatchObject({ out: 'only' });
+  });
+
+  test.each([
+    ['refuses to overwrite moved data', 'older', 'moved', '/to', 1],
+    ['undoes a move within its subtree', 'older', 'moved', '', 0],
+    ['ignores a write that deleted other data', 'older', 'result', '/to', 0],
+    ['ignores a source that was created after the moment', 'newer', 'moved', '/to', 0],
+  ])('%s', async (name, age, data, restored, code) => {
+    const root = `/${name.replaceAll(' ', '-')}`;
+    const first = await client.create(`${root}/to`, 'old', { parents: true });
+    const second = await client.create(`${root}/from`, 'moved');
+    await client.multi([
+      { type: 'delete', path: `${root}/from` },
+      { type: 'setData', path: `${root}/to`, data },
+    ]);
+    expect(await undo(root + restored, (age === 'older' ? second : first).zxid)).toMatchObject({ code });
+    expect(await grove(['get', `${root}/to`])).toMatchObject({ out: code === 0 ? 'old' : data });
+  });
+});
+
 test('log lists only the changes of one writer', async () => {
   const { zxid } = await client.create('/written', 'by bob');
   await grove(['set', '/written', 'by nobody']);

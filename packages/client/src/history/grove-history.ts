@@ -128,7 +128,7 @@ export class GroveHistory {
    * A restore is not atomic. If the call rejects, the completed writes remain, and repeating the call continues the work. If a replica
    * fails, another continues, and the last steps of the failed replica may be missing from the result.
    * @throws {@link GroveError} INCOMPLETE if a znode has changed since the moment or cannot be written, after restoring the others, or before
-   * any write if the access policy can hide a part of the subtree. NOAUTH, NONODE if the path exists neither at the moment nor now, or OUTCOMEUNKNOWN if the call is
+   * any write if the access policy can hide a part of the subtree, or if the restore would remove the only copy of a moved znode. NOAUTH, NONODE if the path exists neither at the moment nor now, or OUTCOMEUNKNOWN if the call is
    * interrupted after it was sent. The `cause` of OUTCOMEUNKNOWN is the reason for the interruption.
    */
   async restore(path: string, at: HistoryMoment, options: RestoreOptions = {}): Promise<RestoreResult> {

@@ -1,11 +1,11 @@
 import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
 import type { JSX } from 'preact';
 import { countText } from '../count-text';
-import { formatCount } from '../human';
 import { PathText } from '../user-text';
 import { changeReaderOf } from './change-reader';
 import type { HistoryPoint } from './history-calls';
 import { LocalTime } from './local-time';
+import { PathList } from './path-list';
 
 const PATHS_SHOWN = 3;
 
@@ -37,8 +37,7 @@ export function EarlierMoment({ earlier: { burstRoot, zxid, timeMs, paths }, onC
         ? 'This moment follows other deletions'
         : ['This moment is in the middle of a recursive deletion of ', <PathText path={burstRoot} />]}
       , which began at <LocalTime ms={String(timeMs)} />. The state at zxid {zxid} would also bring back {countText(paths.length, 'znode')}:{' '}
-      {paths.slice(0, PATHS_SHOWN).map((path, at) => [at > 0 && ', ', <PathText path={path} />])}
-      {paths.length > PATHS_SHOWN && ` and ${formatCount(paths.length - PATHS_SHOWN)} more`}.{' '}
+      <PathList paths={paths} shownMax={PATHS_SHOWN} />.{' '}
       <button type="button" onClick={() => onChoose(zxid)}>
         Preview zxid {zxid}
       </button>

@@ -11,7 +11,7 @@ import { Disclosure } from './disclosure';
 import type { Change } from './history-calls';
 import { verbOf, type HistoryEntry, type ListedChange } from './history-entry';
 import { LocalTime } from './local-time';
-import { restoreTargetOf, type RestoreTarget } from './restore-target';
+import type { RestoreMoment } from './restore-target';
 import { ZnodeDifference } from './znode-difference';
 
 const CHANGES_SHOWN = 20;
@@ -27,7 +27,7 @@ const causes: Readonly<Record<Change['cause'], string>> = {
 
 interface Props {
   readonly entry: HistoryEntry;
-  readonly onRestore: (target: RestoreTarget) => void;
+  readonly onRestore: (moment: RestoreMoment) => void;
 }
 
 /** One entry of the history: what changed, when and by whom, with the differences and the restore buttons. */
@@ -52,7 +52,7 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
             <button
               type="button"
               title="Preview a restore of the state before this change"
-              onClick={() => onRestore(restoreTargetOf(entry, 'before'))}
+              onClick={() => onRestore('before')}
             >
               Restore to before
             </button>
@@ -60,7 +60,7 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
               <button
                 type="button"
                 title="Preview a restore of the state after this change"
-                onClick={() => onRestore(restoreTargetOf(entry, 'after'))}
+                onClick={() => onRestore('after')}
               >
                 Restore this version
               </button>

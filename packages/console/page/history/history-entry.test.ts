@@ -50,6 +50,8 @@ test.each([
   ['a move', ['3 - /top', '3 - /top/x', '3 + /new/x', '3 + /new'], ['/top/**', '/new/**'], null],
   ['a move with many children', ['3 - /r/a', ...many, '3 + /r/b'], ['/r/a/**', '/r/b/**'], null],
   ['a changed parent with a new child', ['3 + /a/b', '3 = /a'], ['/a', '/a/b/**'], null],
+  ['a move onto an existing znode', ['3 = /new', '3 - /old'], ['/old/**', '/new'], null],
+  ['a changed parent with a deleted child', ['3 - /a/b', '3 = /a'], ['/a', '/a/b/**'], null],
   ['a creation followed by a change', ['3 = /a', '3 + /a'], ['/a/**'], null],
   ['too many roots', many, ['/r/b/**'], ROOTS_MAX + 1],
 ])('chooses the paths to restore for %s', (_, changes, paths, widenedFrom) => {

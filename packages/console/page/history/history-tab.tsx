@@ -5,8 +5,7 @@ import { EntryView } from './entry-view';
 import { HistoryError } from './history-error';
 import { LocalTime } from './local-time';
 import { filters, type Selection } from './read-entries';
-import { RestoreDialog } from './restore-dialog';
-import type { RestoreTarget } from './restore-target';
+import { RestoreDialog, type RestoreSubject } from './restore-dialog';
 import { useEntries } from './use-entries';
 
 /** The History tab of the znode view. The znode at `path` need not exist. */
@@ -15,7 +14,7 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
   const [recursive, setRecursive] = useState(true);
   const [untilMs, setUntilMs] = useState<number | null>(null);
   const [reloads, setReloads] = useState(0);
-  const [target, setTarget] = useState<RestoreTarget | null>(null);
+  const [subject, setSubject] = useState<RestoreSubject | null>(null);
   const onSubmit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     // The input has a resolution of one second, and the whole second is included. A time in the future selects the newest changes.
@@ -24,7 +23,7 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
     setReloads(reloads + 1);
   };
   const onClose = (mayHaveWritten: boolean): void => {
-    setTarget(null);
+    setSubject(null);
     if (mayHaveWritten) setReloads(reloads + 1);
   };
   return (
@@ -48,15 +47,15 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
         </label>
         <button type="submit">Refresh</button>
       </form>
-      <EntryList key={[filter, path, recursive, reloads].join()} selection={{ filter, path, recursive, untilMs }} onRestore={setTarget} />
-      {target !== null && <RestoreDialog target={target} onClose={onClose} />}
+      <EntryList key={[filter, path, recursive, reloads].join()} selection={{ filter, path, recursive, untilMs }} onRestore={setSubject} />
+      {subject !== null && <RestoreDialog {...subject} onClose={onClose} />}
     </section>
   );
 }
 
 interface ListProps {
   readonly selection: Selection;
-  readonly onRestore: (target: RestoreTarget) => void;
+  readonly onRestore: (subject: RestoreSubject) => void;
 }
 
 function EntryList({ selection, onRestore }: ListProps): JSX.Element {
@@ -67,7 +66,7 @@ function EntryList({ selection, onRestore }: ListProps): JSX.Element {
       {page !== null && page.entries.length > 0 && (
         <ol class="history-entries" aria-label="Changes">
           {page.entries.map((entry) => (
-            <EntryView key={entry.newest.cursor} entry={entry} onRestore={onRestore} />
+            <EntryView key={entry.newest.cursor} entry={entry} onRestore={(moment) => onRestore({ entry, moment })} />
           ))}
         </ol>
       )}

@@ -4,16 +4,24 @@ import { countText } from '../count-text';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
 import { MAY_BE_INCOMPLETE } from '../tree/policy-restriction';
-import { PathText } from '../user-text';
 import { EarlierMoment } from './earlier-deletions';
 import { HistoryError } from './history-error';
+import type { HistoryEntry } from './history-entry';
 import { LocalTime } from './local-time';
+import { PathList } from './path-list';
 import { startRestore, type RestoreChoices, type RestoreReport, type RestoreRun } from './restore-run';
 import { RestoreSteps } from './restore-steps';
-import type { RestoreTarget } from './restore-target';
+import { restoreTargetOf, type RestoreMoment, type RestoreTarget } from './restore-target';
+import { readWholeWrite, type WholeWrite } from './whole-write';
 
-interface Props {
-  readonly target: RestoreTarget;
+const PATHS_NAMED = 3;
+
+export interface RestoreSubject {
+  readonly entry: HistoryEntry;
+  readonly moment: RestoreMoment;
+}
+
+interface Props extends RestoreSubject {
   readonly onClose: (mayHaveWritten: boolean) => void;
 }
 
@@ -24,8 +32,11 @@ const choiceLabels: readonly (readonly [keyof RestoreChoices, string])[] = [
 ];
 
 /** Previews a restore, and performs it after the user has confirmed that preview. */
-export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
-  const [target, setTarget] = useState(chosen);
+export function RestoreDialog({ entry, moment, onClose }: Props): JSX.Element {
+  const [target, setTarget] = useState(() => restoreTargetOf(entry, moment));
+  /** Undefined until it is known whether the entry's write has other changes. */
+  const [whole, setWhole] = useState<WholeWrite | null | undefined>(moment === 'before' ? undefined : null);
+  const [wholeError, setWholeError] = useState<unknown>(null);
   const { roots } = target;
   const hasSubtrees = roots.some(({ isSubtree }) => isSubtree);
   const [choices, setChoices] = useState<RestoreChoices>({ withDescendants: hasSubtrees, overwrite: false, deleteNewer: false });
@@ -34,10 +45,23 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
   const [run, setRun] = useState<RestoreRun | null>(null);
   const [acceptsOmissions, setAcceptsOmissions] = useState(false);
   const stop = useRef<(() => void) | null>(null);
-  useEffect(
-    () => startRestore(target, choices, null, (next) => next.state !== 'canceled' && setPreviewed({ choices, run: next })),
-    [choices],
-  );
+  const cover = (next: RestoreTarget): void => {
+    setTarget({ ...next, zxid: target.zxid });
+    setChoices({ ...choices, withDescendants: next.roots.some(({ isSubtree }) => isSubtree) });
+  };
+  useEffect(() => {
+    if (whole !== undefined) return undefined;
+    const ending = new AbortController();
+    readWholeWrite(entry, ending.signal).then((found) => {
+      if (found?.target.widenedFrom === null) cover(found.target);
+      setWhole(found);
+    }, setWholeError);
+    return () => ending.abort();
+  }, []);
+  useEffect(() => {
+    if (whole === undefined) return undefined;
+    return startRestore(target, choices, null, (next) => next.state !== 'canceled' && setPreviewed({ choices, run: next }));
+  }, [choices, whole]);
   useEffect(() => () => stop.current?.(), []);
   const isRunning = run?.state === 'running';
 
@@ -80,7 +104,19 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
         {run === null ? (
           <>
             <Scope target={target} />
-            <div role="group" aria-label="Options">
+            <div role="group" aria-label="Options" hidden={whole === undefined}>
+              {whole !== undefined && whole !== null && (
+                <label class="choice">
+                  <input
+                    type="checkbox"
+                    checked={roots === whole.target.roots}
+                    onChange={({ currentTarget }) => cover(currentTarget.checked ? whole.target : restoreTargetOf(entry, moment))}
+                  />
+                  <span>
+                    Undo the whole write, which also changed <PathList paths={whole.unlisted} shownMax={PATHS_NAMED} />
+                  </span>
+                </label>
+              )}
               {offered.map(([name, label]) => (
                 <label key={name} class="choice">
                   <input
@@ -105,7 +141,7 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
             {leavesCopy && (
               <p class="warning">If this change was a move, select Delete to remove the other copy. Otherwise, both copies will exist.</p>
             )}
-            <Preview run={preview} />
+            {wholeError === null ? <Preview run={preview} /> : <HistoryError error={wholeError} />}
           </>
         ) : (
           <Outcome run={run} planned={preview?.report.written ?? 0} />
@@ -127,7 +163,7 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
             disabled={!isReady}
             onClick={confirm}
           >
-            {isReady ? `Restore ${countText(preview.report.written, 'znode')}` : 'Restore'}
+            {isReady ? writesText(preview.report, 'Restore', 'Delete') : 'Restore'}
           </button>
         )}
       </div>
@@ -137,18 +173,13 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
 
 /** Names the paths that the restore covers, unless the title says it all. */
 function Scope({ target: { roots, widenedFrom } }: { readonly target: RestoreTarget }): JSX.Element | null {
-  const paths = roots.map(({ path }, at) => [
-    at > 0 && ', ',
-    <span class="path">
-      <PathText path={path} />
-    </span>,
-  ]);
+  const paths = <PathList paths={roots.map(({ path }) => path)} />;
   if (widenedFrom === null) return roots.length === 1 ? null : <p>Limited to the paths of this change: {paths}</p>;
   return (
     <p class="warning" role="alert">
       This change has {countText(widenedFrom, 'separate path')}, too many to restore individually.{' '}
-      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore a
-      single path from its own History tab.
+      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore
+      only the changes of one path from its own History tab.
     </p>
   );
 }
@@ -181,6 +212,13 @@ function previewText(report: RestoreReport): string {
   return ['Nothing to restore with these options.', ...hints].join(' ');
 }
 
+/** Counts the znodes that a restore brings back apart from those that it deletes. */
+function writesText(report: RestoreReport, restore: string, remove: string): string {
+  const [restored, deleted] = [report.count('CREATE', 'OVERWRITE'), report.count('DELETE')];
+  if (restored === 0 && deleted > 0) return `${remove} ${countText(deleted, 'znode')}`;
+  return `${restore} ${countText(restored, 'znode')}${deleted === 0 ? '' : ` and ${remove.toLowerCase()} ${formatCount(deleted)}`}`;
+}
+
 function Outcome({ run: { state, report, error }, planned }: { readonly run: RestoreRun; readonly planned: number }): JSX.Element {
   const { earlier } = report;
   const problems = report.count('FAILED', 'CONFLICT') + (earlier === null || earlier.burstRoot === null ? 0 : earlier.paths.length);
@@ -198,8 +236,8 @@ function Outcome({ run: { state, report, error }, planned }: { readonly run: Res
   const texts = {
     done:
       problems === 0
-        ? `Restored ${countText(report.written, 'znode')}.${keptText}`
-        : `The restore is incomplete: ${formatCount(report.written)} restored, ${formatCount(problems)} not restored.`,
+        ? `${writesText(report, 'Restored', 'Deleted')}.${keptText}`
+        : `The restore is incomplete: ${writesText(report, 'restored', 'deleted')}, ${formatCount(problems)} not restored.`,
     canceled: `Stopped after at least ${written}. Completed writes remain; preview again to continue.`,
     failed: `The restore was interrupted after at least ${written}. Completed writes remain; preview again to continue.`,
   };

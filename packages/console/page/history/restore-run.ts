@@ -99,6 +99,7 @@ export function startRestore(
       // A single znode is extended to its descendants only if it is the only root, because roots must not overlap.
       const withoutDescendants = !withDescendants || (!isSubtree && roots.length > 1);
       const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants, ...mode, ...partial };
+      const mayRestoreSource = report.count('CREATE', 'OVERWRITE') > 0;
       await readHistory<RestoreResponse>('Restore', request, ending.signal, ({ range, steps = [] }) => {
         if (range !== undefined) {
           report.range = range;
@@ -113,7 +114,9 @@ export function startRestore(
       }).catch((error: unknown) => {
         // The report lists the znodes that were not restored.
         const isListed = report.count('FAILED', 'CONFLICT', 'KEEP_CHANGED') > 0 && report.comparedZxids.has(path);
-        if (!(isListed && error instanceof CallError && error.reason === 'INCOMPLETE')) throw error;
+        // A dry run is refused at the destination of a move, because the earlier roots have not yet brought back its source.
+        const isExpected = preview === null ? mayRestoreSource : isListed;
+        if (!(isExpected && error instanceof CallError && error.reason === 'INCOMPLETE')) throw error;
       });
     }
     if (preview !== null || !withDescendants) return;

@@ -1,3 +1,5 @@
+import { isWithin } from '@grove/wire/dist/client/znode-path';
+import { commonRootOf } from '../tree-relations';
 import { isReserved } from '../tree/paths';
 import type { HistoryEntry } from './history-entry';
 import type { TouchedRoot } from './touched-roots';
@@ -22,15 +24,22 @@ export interface RestoreTarget {
   readonly mayBeMove: boolean;
 }
 
-/** Returns the target that restores the paths of an entry to their state before or after it. */
-export function restoreTargetOf(entry: HistoryEntry, moment: 'before' | 'after'): RestoreTarget {
+export type RestoreMoment = 'before' | 'after';
+
+/** Returns the target that restores the paths of an entry, or the given ones, to their state before or after the entry. */
+export function restoreTargetOf(entry: HistoryEntry, moment: RestoreMoment, touched = entry.roots): RestoreTarget {
   const zxid = moment === 'before' ? Number(entry.oldest.zxid) - 1 : Number(entry.newest.zxid);
-  const roots = entry.roots.filter(({ path }) => !isReserved(path));
+  const roots = touched.filter(({ path }) => !isReserved(path));
   const mayBeMove = ['CHANGE_TYPE_CREATED', 'CHANGE_TYPE_DELETED'].every((requiredType) => roots.some(({ type }) => type === requiredType));
-  if (roots.length > ROOTS_MAX) return { roots: [{ path: entry.root, isSubtree: true }], zxid, widenedFrom: roots.length, mayBeMove };
-  // Single znodes come first, because they can be ancestors of the subtrees. Removals come last, so that an interrupted restore of a
-  // move leaves both copies instead of neither.
+  if (roots.length > ROOTS_MAX) {
+    const path = roots.map((root) => root.path).reduce(commonRootOf);
+    return { roots: [{ path, isSubtree: true }], zxid, widenedFrom: roots.length, mayBeMove };
+  }
+  // The subtrees to recreate come first, after their changed ancestors, because a replica undoes the destination of a move only after
+  // its source is back.
   const removed = moment === 'before' ? 'CHANGE_TYPE_CREATED' : 'CHANGE_TYPE_DELETED';
-  const rankOf = ({ type, isSubtree }: TouchedRoot): number => Number(isSubtree) + Number(type === removed);
+  const recreated = roots.filter(({ type, isSubtree }) => isSubtree && type !== removed);
+  const rankOf = ({ path, isSubtree }: TouchedRoot): number =>
+    Number(isSubtree) + (recreated.some((root) => isWithin(root.path, path)) ? 0 : 2);
   return { roots: roots.sort((one, other) => rankOf(one) - rankOf(other)), zxid, widenedFrom: null, mayBeMove };
 }

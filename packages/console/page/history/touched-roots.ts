@@ -16,7 +16,7 @@ export class TouchedRoots {
   private readonly touched = new Map<string, TouchedRoot>();
   private listed: readonly TouchedRoot[] | null = null;
 
-  add({ path, type }: Change): void {
+  add({ path, type }: Pick<Change, 'path' | 'type'>): void {
     const isSubtree = type === 'CHANGE_TYPE_CREATED' || type === 'CHANGE_TYPE_DELETED';
     const known = this.touched.get(path);
     if (this.isCovered(path) || (known !== undefined && (known.isSubtree || !isSubtree))) return;

@@ -25,13 +25,19 @@ interface Details {
   readonly timeMs: number;
   readonly author: ChangeAuthor;
 }
+interface Filter {
+  readonly writer: string;
+  readonly zxids: ReadonlySet<number> | undefined;
+}
 type Window = ChangeWindow<Details>;
 type WindowChange = Window['changes'][number];
 
+/** If `zxids` is given, only the changes of those writes are listed. */
 export async function* listChanges(
   source: HistorySource,
   request: ListChangesRequest,
   context: QueryContext,
+  zxids?: ReadonlySet<number>,
 ): AsyncIterable<ListChangesResponse> {
   const { limit, withoutData, writer = '' } = request;
   if (limit < 0) throw badArguments('the limit must not be negative; use 0 for all changes');
@@ -47,7 +53,7 @@ export async function* listChanges(
   // One more change than the limit shows whether there are more.
   for (let size = limit === 0 ? FIRST_LISTED_CHANGES : limit + 1; ; size *= WINDOW_GROWTH) {
     const window = new ChangeWindow<Details>(query, scope, size);
-    const isLast = await fill(window, scope, writer, endOfZxid(range.first.zxid), upTo);
+    const isLast = await fill(window, scope, { writer, zxids }, endOfZxid(range.first.zxid), upTo);
     const oldest = window.changes.at(-1);
     if (oldest === undefined) break;
     query.laterAcls = await LaterAcls.after(query, context, oldest.zxid - 1);
@@ -97,14 +103,14 @@ async function periodOf(moments: Moments, request: ListChangesRequest): Promise<
 }
 
 /** Adds the newest changes in (after, upTo] that the caller may be allowed to read. Returns true if there are no others. */
-async function fill(window: Window, scope: PathScope, writer: string, after: Position, upTo: Position): Promise<boolean> {
+async function fill(window: Window, scope: PathScope, { writer, zxids }: Filter, after: Position, upTo: Position): Promise<boolean> {
   const { query } = window;
   const authors = new ChangeAuthors(query);
   for await (const { batch, start, end } of query.changes(after, upTo, 'newestFirst')) {
     const previous = (index: number): number => scope.nextInSubtree(batch, index - 1, start - 1);
     for (let index = previous(end); index >= start; index = previous(index)) {
-      if (!isCandidate(query, scope, batch, index)) continue;
       const zxid = batch.zxids[index] ?? 0;
+      if (zxids?.has(zxid) === false || !isCandidate(query, scope, batch, index)) continue;
       if (!query.log.has(zxid)) await query.log.load(zxid);
       const author = authors.authorAt(batch, zxid);
       // The session of an expiry is known only after the replay.

@@ -1,5 +1,6 @@
 import type { HistoryQueries } from '../history-queries';
 import type { HistorySource } from '../history-source';
+import { crossingWrites } from './crossing-writes';
 import { diff } from './diff';
 import { listChanges } from './list-changes';
 import { missedEvents } from './missed-events';
@@ -12,6 +13,7 @@ export function historyQueries(source: HistorySource): HistoryQueries {
     readAt: (request, context) => readAt(source, request, context),
     diff: (request, context) => diff(source, request, context, 'client'),
     diffForRestore: (request, context) => diff(source, request, context, 'restore'),
+    crossingWrites: (request, context) => crossingWrites(source, request, context),
     missedEvents: (request, context) => missedEvents(source, request, context),
   };
 }

@@ -20,7 +20,7 @@ export interface QuerySettings {
 export type Query =
   | { readonly type: 'listChanges'; readonly request: ListChangesRequest }
   | { readonly type: 'readAt'; readonly request: ReadAtRequest }
-  | { readonly type: 'diff' | 'diffForRestore'; readonly request: DiffRequest }
+  | { readonly type: 'diff' | 'diffForRestore' | 'crossingWrites'; readonly request: DiffRequest }
   | { readonly type: 'missedEvents'; readonly request: MissedEventsRequest };
 
 /** One part of a query's result: an encoded response, or a page of missed events. */

@@ -4,10 +4,11 @@ import { HistoryError } from '@grove/history';
 import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
 import type { Answer, Diff, Limits, Request } from '@grove/subtree';
 import { PastAccess } from '@grove/tree';
-import { ErrorCode, UnrestoredSteps, decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
-import type { RestoreRequest } from '@grove/wire';
+import { ErrorCode, UnrestoredSteps, decodeDiffResponse, decodeListChangesResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
+import type { ListChangesResponse, RestoreRequest } from '@grove/wire';
 import { mayHideUnder } from './hidden-paths';
 import type { RunQuery } from './query-call';
+import { findSplitMove } from './split-move';
 
 const CONCURRENT_WRITES = 64;
 const THROTTLED_MS_MAX = 10_000;
@@ -50,14 +51,24 @@ export async function* restoreResponses(
   const diff: Diff = async function* (comparison) {
     for await (const part of run({ type: 'diffForRestore', request: comparison })) yield decoded(decodeDiffResponse(part));
   };
+  const crossingWrites = async function* (): AsyncGenerator<ListChangesResponse> {
+    const { path, at, overwrite, deleteNewer, withoutDescendants } = request;
+    if (at === null || !(overwrite || deleteNewer)) return;
+    const period = { path, recursive: !withoutDescendants, from: at, to: null, withoutData: false };
+    for await (const part of run({ type: 'crossingWrites', request: period })) yield decoded(decodeListChangesResponse(part));
+  };
   const access = view.policy === null ? null : new PastAccess(view.identities, view.policy);
   const hidesChildrenOf = (path: string): boolean => access?.hidesChildrenOf(path) === true;
   const unrestored = new UnrestoredSteps();
   try {
+    const refusal = await findSplitMove(cluster, request, crossingWrites(), restoreHistory(cluster, diff, { ...request, dryRun: true }));
+    // A dry run lists its steps first, for a caller that will restore the source of the move before this subtree.
+    if (refusal !== null && !request.dryRun) throw new HistoryError(ErrorCode.INCOMPLETE, refusal);
     for await (const response of restoreHistory(cluster, diff, request, hidesChildrenOf)) {
       unrestored.add(response.steps);
       yield encodeRestoreResponse(response);
     }
+    if (refusal !== null) throw new HistoryError(ErrorCode.INCOMPLETE, refusal);
   } catch (error) {
     throw error instanceof SubtreeError ? new HistoryError(error.code, error.message) : error;
   }

@@ -78,6 +78,9 @@ async function* partsOf(queries: HistoryQueries, query: Query, context: QueryCon
     case 'listChanges':
       for await (const response of queries.listChanges(query.request, context)) yield encodeListChangesResponse(response);
       return;
+    case 'crossingWrites':
+      for await (const response of queries.crossingWrites(query.request, context)) yield encodeListChangesResponse(response);
+      return;
     case 'readAt':
       for await (const response of queries.readAt(query.request, context)) yield encodeReadAtResponse(response);
       return;
