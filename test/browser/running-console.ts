@@ -16,13 +16,17 @@ export async function callConsole(url: string, path: string): Promise<unknown> {
 export class RunningConsole {
   private constructor(
     private readonly child: ChildProcess,
+    private readonly args: readonly string[],
     /** The printed URL, including the access token. */
     readonly url: string,
   ) {}
 
-  static async start(endpoints: readonly string[], ...options: readonly string[]): Promise<RunningConsole> {
-    const args = [command, '--endpoints', endpoints.join(','), ...options, 'console', '--port', '0'];
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  static start(endpoints: readonly string[], ...options: readonly string[]): Promise<RunningConsole> {
+    return RunningConsole.spawn([command, '--endpoints', endpoints.join(','), ...options, 'console'], 0);
+  }
+
+  private static async spawn(args: readonly string[], port: number): Promise<RunningConsole> {
+    const child = spawn(process.execPath, [...args, '--port', String(port)], { stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (piece: Buffer) => (output += piece.toString()));
     const url = await until('the console URL', 20_000, () => {
@@ -30,7 +34,7 @@ export class RunningConsole {
       if (address === undefined) throw new Error(output);
       return address;
     });
-    return new RunningConsole(child, url);
+    return new RunningConsole(child, args, url);
   }
 
   get port(): number {
@@ -39,6 +43,12 @@ export class RunningConsole {
 
   signal(name: 'SIGSTOP' | 'SIGCONT'): void {
     this.child.kill(name);
+  }
+
+  /** Returns a new process on the same port, which has another access token. */
+  async restart(): Promise<RunningConsole> {
+    await this.stop();
+    return RunningConsole.spawn(this.args, this.port);
   }
 
   /** Sends SIGINT and returns the exit code. */

@@ -218,6 +218,7 @@ describeInBrowser('the console in a browser', () => {
       return client;
     },
     grove: (...args) => promisify(execFile)(process.execPath, [cli, '--endpoints', cluster.endpoint(3), ...superuser.args, ...args]),
+    restartConsole: async () => (grove = await grove.restart()).url,
     open,
     createChildren: (parent, count) => createChildren(other, parent, count),
   };

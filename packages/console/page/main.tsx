@@ -16,6 +16,8 @@ import { useStore } from './store';
 import { ThemeSwitch } from './theme';
 import { isAuthenticated } from './token';
 import { TreeView } from './tree/tree-view';
+import { unsaved } from './tree/unsaved';
+import { UnsavedNote } from './tree/unsaved-note';
 
 const titles: Readonly<Record<ViewName, string>> = {
   tree: 'Tree',
@@ -60,6 +62,7 @@ function App() {
         <ThemeSwitch />
       </header>
       {view !== 'cluster' && !isOther && <OutdatedNote />}
+      {!isOther && <UnsavedNote />}
       <main tabIndex={-1}>{isOther ? <OtherCluster /> : <View subpath={subpath} />}</main>
       {hasHelp && <KeysHelp onClose={() => setHelp(false)} />}
     </>
@@ -75,6 +78,7 @@ function Locked() {
         Open the URL that <code>npm start</code>, <code>grove start</code> or <code>grove console</code> printed at startup. The URL
         contains an access token that changes with every start.
       </p>
+      {unsaved.get().length > 0 && <p class="warning">This tab keeps your unsaved input, unless you reload or close it.</p>}
     </main>
   );
 }

@@ -66,6 +66,82 @@ export function formCases(fixture: TreeFixture): void {
   );
 
   test(
+    'every form keeps its input across a restart of the console',
+    async () => {
+      const { page, client } = fixture;
+      const forms = [
+        ['Edit', () => editor()],
+        ['New child', () => dialog().getByLabel('Name')],
+        ['Copy', () => dialog().getByLabel('Destination path')],
+        ['Move', () => dialog().getByLabel('Destination path')],
+        ['Import', () => dialog().getByLabel('Destination path')],
+        ['Edit ACL', () => dialog().getByRole('group', { name: 'Entry 2' }).getByLabel('ID')],
+      ] as const;
+      const pathOf = (action: string): string => `/restart-${action.replace(' ', '-')}`;
+      for (const [action, field] of forms) {
+        await start(pathOf(action), action);
+        if (action === 'Edit ACL') await button(dialog(), 'Add entry').click();
+        await field().fill(`typed into ${action}`);
+        if (action === 'New child') await editor().fill('data of the child');
+        if (action === 'Edit') continue;
+        const url = await fixture.restartConsole();
+        await page.getByText('This tab keeps your unsaved input').waitFor();
+        await page.goto(url);
+        await page.getByRole('heading', { name: /replicas/ }).waitFor();
+      }
+      const links = page.getByRole('navigation', { name: 'Unsaved input' });
+      for (const [action, field] of forms) {
+        await links.getByRole('link', { name: `${action} at ${pathOf(action)}` }).click();
+        expect(await (action === 'Edit' ? field().textContent() : field().inputValue())).toBe(`typed into ${action}`);
+        await button(page, action === 'New child' ? 'Create' : 'Cancel').click();
+        if (action === 'New child') await page.getByRole('heading', { name: 'typed into New child' }).waitFor();
+      }
+      expect((await dataOf(client, '/restart-New-child/typed into New child')).toString()).toBe('data of the child');
+      await fixture.open('/');
+      await page.getByRole('heading', { name: '/', exact: true }).waitFor();
+      expect(await links.count()).toBe(0);
+    },
+    2 * caseTimeoutMs,
+  );
+
+  test(
+    'an edit follows its znode through a move',
+    async () => {
+      const { page, client } = fixture;
+      await client.create('/leaving', '');
+      await start('/leaving/child', 'Edit');
+      await editor().fill('mine');
+      await fixture.open('/leaving');
+      await page.getByRole('heading', { name: '/leaving', exact: true }).waitFor();
+      await button(page, 'Move').click();
+      await dialog().getByLabel('Destination path').fill('/arrived');
+      for (const name of ['Preview', 'Move 2 znodes', 'Open destination']) await button(dialog(), name).click();
+      await page.getByRole('link', { name: 'Edit at /arrived/child' }).click();
+      await button(page, 'Save').click();
+      await page.getByRole('region', { name: 'Value' }).getByText('mine').waitFor();
+      expect((await dataOf(client, '/arrived/child')).toString()).toBe('mine');
+      expect(await page.getByRole('navigation', { name: 'Unsaved input' }).count()).toBe(0);
+    },
+    caseTimeoutMs,
+  );
+
+  test(
+    'shows the other value while editing continues after a conflict',
+    async () => {
+      const { page, client } = fixture;
+      await start('/merged', 'Edit');
+      await editor().fill('mine');
+      await client.setData('/merged', 'their value');
+      for (const name of ['Save', 'Continue editing']) await button(page, name).click();
+      await editor().fill('both');
+      await page.getByRole('region', { name: 'Their version' }).getByText('their value').waitFor();
+      await button(page, 'Save').click();
+      await page.getByRole('region', { name: 'Value' }).getByText('both').waitFor();
+    },
+    caseTimeoutMs,
+  );
+
+  test(
     'a dialog stays open during its write, and keeps the focus if its control is disabled or removed',
     async () => {
       const { page, client } = fixture;

@@ -10,6 +10,8 @@ export interface TreeFixture {
   readonly client: GroveClient;
   /** Runs the CLI as a superuser. */
   readonly grove: (...args: readonly string[]) => Promise<unknown>;
+  /** Restarts the console on its port, and returns its new URL. */
+  readonly restartConsole: () => Promise<string>;
   readonly open: (path: string) => Promise<unknown>;
   /** Creates `parent` and `count` children, a multiple of 1,000, named n000000 and so on. */
   readonly createChildren: (parent: string, count: number) => Promise<void>;

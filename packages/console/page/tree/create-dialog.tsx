@@ -8,6 +8,7 @@ import { CodeField } from './editing/code-field';
 import { useCode } from './editing/use-code';
 import { observeZxid } from './in-order';
 import { childOf } from './paths';
+import { Form, useForm } from './unsaved';
 import { znodeTab } from './znode-tab';
 
 /** The kinds of znode that the user can create. Ephemeral znodes are not offered, because the page has no session that could own them. */
@@ -17,25 +18,33 @@ const kinds = {
   NODE_KIND_TTL: 'TTL: deleted if not modified within its time to live',
 } as const;
 
-const emptyForm = { name: '', data: '', kind: 'NODE_KIND_PERSISTENT' as keyof typeof kinds, seconds: '3600', isSequential: false };
+const emptyForm = {
+  name: '',
+  data: '',
+  kind: 'NODE_KIND_PERSISTENT' as keyof typeof kinds,
+  seconds: '3600',
+  isSequential: false,
+  /** The request ID of an attempt whose outcome is unknown. Submitting the same form again repeats it, and so returns its result. */
+  unsettledId: null as string | null,
+};
+
+export const createForm = new Form<typeof emptyForm>('New child');
 
 /** Dialog that creates a child znode and then opens it. */
 export function CreateDialog({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }) {
-  const [form, setForm] = useState(emptyForm);
-  /** The attempt whose outcome is unknown. Submitting the same form again repeats its request ID, and so returns its result. */
-  const [unsettled, setUnsettled] = useState<{ readonly form: typeof form; readonly requestId: string } | null>(null);
+  const [form, update] = useForm(createForm, parent, emptyForm);
   const [error, setError] = useState<unknown>(null);
   const [isCreating, setCreating] = useState(false);
   const code = useCode(form.name, form.data);
   const cancel = useRef<HTMLButtonElement>(null);
-  const change = (part: Partial<typeof form>): void => setForm((before) => ({ ...before, ...part }));
+  const change = (part: Partial<typeof form>): void => update({ ...part, unsettledId: null });
   const create = async (event: Event): Promise<void> => {
     event.preventDefault();
     // Data with a syntax error is accepted only after the error has been shown.
     if (code.problem === null && !code.check()) return;
     setError(null);
     setCreating(true);
-    const requestId = unsettled?.form === form ? unsettled.requestId : newRequestId();
+    const requestId = form.unsettledId ?? newRequestId();
     try {
       const request = {
         path: childOf(parent, form.name),
@@ -52,7 +61,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
     } catch (failure) {
       const reason = failure instanceof CallError ? failure.reason : '';
       // A repetition that reached no replica settles nothing.
-      if (reason !== 'CONNECTIONLOSS') setUnsettled(reason === 'OUTCOMEUNKNOWN' ? { form, requestId } : null);
+      if (reason !== 'CONNECTIONLOSS' && reason !== 'NOTOKEN') update({ unsettledId: reason === 'OUTCOMEUNKNOWN' ? requestId : null });
       setError(failure);
       setCreating(false);
     }
@@ -110,7 +119,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
           )}
         </fieldset>
         <ErrorNote error={error} />
-        {unsettled?.form === form && <p>The znode may exist. Select Create again to find out; that repeats the same request.</p>}
+        {form.unsettledId !== null && <p>The znode may exist. Select Create again to find out; that repeats the same request.</p>}
         <div class="actions">
           <button type="button" disabled={isCreating} onClick={onClose} ref={cancel}>
             Cancel

@@ -1,18 +1,10 @@
-import { useState } from 'preact/hooks';
 import { UserText } from '../user-text';
-import { unsaved } from './unsaved';
+import { editForm } from './editing/editor';
 
-/**
- * Shows the unsaved edit of a znode that was deleted. Until the edit is discarded, the browser asks for confirmation before closing the
- * page.
- */
+/** Shows the unsaved edit of a znode that cannot be read. */
 export function LostEdit({ path }: { readonly path: string }) {
-  const [edited, setEdited] = useState(() => unsaved.get(path));
+  const edited = editForm.get(path);
   if (edited === undefined) return null;
-  const forget = (): void => {
-    unsaved.delete(path);
-    setEdited(undefined);
-  };
   return (
     <section class="stack" aria-label="Unsaved changes">
       <p class="warning">You had unsaved changes to this znode:</p>
@@ -20,7 +12,7 @@ export function LostEdit({ path }: { readonly path: string }) {
         <UserText text={edited.text} isMultiline />
       </pre>
       <div class="actions">
-        <button type="button" onClick={forget}>
+        <button type="button" onClick={() => editForm.discard(path)}>
           Discard
         </button>
       </div>

@@ -10,22 +10,30 @@ import { Tabs } from '../tabs';
 import { UserText } from '../user-text';
 import { AclTab } from './acl/acl-tab';
 import { ChildrenTab } from './children/children-tab';
-import { CreateDialog } from './create-dialog';
+import { CreateDialog, createForm } from './create-dialog';
 import { DataView } from './data-view';
 import { DeleteDialog } from './delete-dialog';
-import { Editor } from './editing/editor';
+import { editForm, Editor } from './editing/editor';
 import { callInOrder } from './in-order';
 import { LostEdit } from './lost-edit';
 import { ancestorsOf, isReserved, nameOf } from './paths';
 import { StatView } from './stat-view';
-import { CopyDialog } from './transfer/copy-dialog';
+import { CopyDialog, copyForm, moveForm } from './transfer/copy-dialog';
 import { ExportDialog } from './transfer/export-dialog';
-import { ImportDialog } from './transfer/import-dialog';
-import { unsaved } from './unsaved';
+import { ImportDialog, importForm } from './transfer/import-dialog';
+import { unsaved, type Form } from './unsaved';
 import { isEphemeral, type Stat, type Znode } from './znode';
 import { znodeTab, znodeTabs } from './znode-tab';
 
 type OpenDialog = 'create' | 'delete' | 'copy' | 'move' | 'export' | 'import';
+
+/** The dialogs that take input. One that has unsaved input opens with its znode. */
+const dialogForms = new Map<OpenDialog | null, Form<object>>([
+  ['create', createForm],
+  ['copy', copyForm],
+  ['move', moveForm],
+  ['import', importForm],
+]);
 
 /**
  * The znode is polled rather than watched, because a watch would occupy one of the six connections per server that the browser shares among
@@ -38,8 +46,9 @@ export function ZnodeView({ path }: { readonly path: string }) {
   const { znode, changes, error } = useZnode(path);
   const tab = useStore(znodeTab);
   const article = useRef<HTMLElement>(null);
-  const [isEditing, setEditing] = useState(() => unsaved.has(path));
-  const [open, setOpen] = useState<OpenDialog | null>(null);
+  useStore(unsaved);
+  const [isEditing, setEditing] = useState(() => editForm.has(path));
+  const [open, setOpen] = useState(() => [...dialogForms].find(([, form]) => form.has(path))?.[0] ?? null);
   const edit = (): void => {
     znodeTab.set('Data');
     setEditing(true);
@@ -49,7 +58,10 @@ export function ZnodeView({ path }: { readonly path: string }) {
     // Closing the editor removes the focused element.
     article.current?.querySelector<HTMLElement>('[role=tab][aria-selected=true]')?.focus();
   };
-  const close = (): void => setOpen(null);
+  const close = (): void => {
+    dialogForms.get(open)?.discard(path);
+    setOpen(null);
+  };
   const stat = znode?.stat ?? {};
   const isGone = error instanceof CallError && error.reason === 'NONODE';
   const exists = znode !== null && !isGone;
@@ -112,10 +124,10 @@ export function ZnodeView({ path }: { readonly path: string }) {
           ) : (
             <ErrorNote error={error} />
           ))}
-        {tab === 'Data' && isGone && znode === null && <LostEdit path={path} />}
+        {tab === 'Data' && error !== null && znode === null && <LostEdit path={path} />}
         {tab === 'Data' && znode !== null && (
           <>
-            {isEditing ? (
+            {isEditing && (!isGone || editForm.has(path)) ? (
               <Editor path={path} current={znode} onClose={stopEditing} />
             ) : (
               <section class={changes === 0 ? '' : flashes[changes % 2]} aria-label="Value" aria-live="polite">

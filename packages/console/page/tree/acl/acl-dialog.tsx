@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { ErrorNote } from '../../components';
 import { Dialog } from '../../dialog';
 import { UserText } from '../../user-text';
+import { Form, useForm } from '../unsaved';
 import { isSameAcl, validateEntry, permissions } from './acl-rules';
 import { AclTable } from './acl-table';
 import { entryDraftOf, EntryFields, entryOf, type EntryDraft } from './entry-fields';
@@ -15,6 +16,15 @@ export interface AclDialogProps {
   readonly onClose: () => void;
 }
 
+interface AclInput {
+  readonly drafts: readonly EntryDraft[];
+  /** The ACL that saving replaces. After a conflict, it is the other client's. */
+  readonly base: StoredAcl;
+  readonly hasConflict: boolean;
+}
+
+export const aclForm = new Form<AclInput>('Edit ACL', 'ACL');
+
 /** The outcome of the last attempt to save. An edit clears it. */
 interface Feedback {
   /** An error message for each entry. */
@@ -24,15 +34,13 @@ interface Feedback {
 }
 
 export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Element {
-  const [base, setBase] = useState(stored);
-  const [hasConflict, setConflict] = useState(false);
-  const [initial] = useState<readonly EntryDraft[]>(() => (stored.acl ?? []).map(entryDraftOf));
-  const [drafts, setDrafts] = useState(initial);
+  const initial = { drafts: (stored.acl ?? []).map(entryDraftOf), base: stored, hasConflict: false };
+  const [{ drafts, base, hasConflict }, update] = useForm(aclForm, path, initial);
   const [feedback, setFeedback] = useState<Feedback>({});
   const [isSaving, setSaving] = useState(false);
-  const nextKey = useRef(drafts.length);
+  const nextKey = Math.max(-1, ...drafts.map(({ key }) => key)) + 1;
   const change = (next: readonly EntryDraft[]): void => {
-    setDrafts(next);
+    update({ drafts: next });
     setFeedback({});
   };
 
@@ -49,8 +57,7 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
       if (result.kind === 'invalid')
         return result.messages.some((message) => message !== null) ? { messages: result.messages } : { error: result.error };
       if (result.kind === 'conflict') {
-        setBase(result.current);
-        setConflict(true);
+        update({ base: result.current, hasConflict: true });
         return {};
       }
     }
@@ -62,10 +69,10 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
     setFeedback(await attempt(acceptsLockout).catch((error: unknown) => ({ error })));
     setSaving(false);
   };
-  const add = (): void => change([...drafts, { key: nextKey.current++, scheme: 'user', id: '', password: '', rights: permissions.Read }]);
+  const add = (): void => change([...drafts, { key: nextKey, scheme: 'user', id: '', password: '', rights: permissions.Read }]);
 
   return (
-    <Dialog title={`ACL of ${path}`} onClose={onClose} isWide isEdited={drafts !== initial} isBusy={isSaving}>
+    <Dialog title={`ACL of ${path}`} onClose={onClose} isWide isEdited={aclForm.has(path)} isBusy={isSaving}>
       <form
         class="stack"
         onSubmit={(event) => {

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { usePolling } from '../../cluster/use-polling';
 import { ErrorNote } from '../../components';
 import { callInOrder } from '../in-order';
-import { AclDialog } from './acl-dialog';
+import { AclDialog, aclForm } from './acl-dialog';
 import { AclTable } from './acl-table';
 import type { StoredAcl } from './save-acl';
 
@@ -13,7 +13,11 @@ const pollIntervalMs = 1_000;
 /** Shows and edits a znode's ACL. It does not depend on reading the znode, because the admin permission suffices for both. */
 export function AclTab({ path }: { readonly path: string }): JSX.Element {
   const [{ stored, error }, setState] = useState<{ readonly stored?: StoredAcl; readonly error?: unknown }>({});
-  const [edited, setEdited] = useState<StoredAcl | null>(null);
+  const [edited, setEdited] = useState(() => aclForm.get(path)?.base ?? null);
+  const close = (): void => {
+    aclForm.discard(path);
+    setEdited(null);
+  };
   usePolling(
     pollIntervalMs,
     async (signal) => {
@@ -46,7 +50,7 @@ export function AclTab({ path }: { readonly path: string }): JSX.Element {
           </div>
         </>
       )}
-      {edited !== null && <AclDialog path={path} stored={edited} onClose={() => setEdited(null)} />}
+      {edited !== null && <AclDialog path={path} stored={edited} onClose={close} />}
     </>
   );
 }

@@ -6,9 +6,9 @@ import { fromBase64, toBase64 } from '../bytes';
 import { DataView } from '../data-view';
 import { callInOrder } from '../in-order';
 import { nameOf } from '../paths';
-import { editBaseOf, unsaved, type Edited, type EditBase } from '../unsaved';
+import { Form, useForm } from '../unsaved';
 import type { Znode } from '../znode';
-import { bytesOf, draftOf, isUnedited } from './draft';
+import { bytesOf, draftOf, isUnedited, type Draft } from './draft';
 import { DraftForm } from './draft-form';
 
 interface SaveResponse {
@@ -16,44 +16,58 @@ interface SaveResponse {
   readonly zxid?: string;
 }
 
+interface Edited extends Draft {
+  /** The state that saving replaces. Only its data is compared, so that the edit stays valid if the znode is moved or restored. */
+  readonly base: Znode;
+  /** Who wrote `base`, unless the draft was made from it: another client, if editing continued after a conflict, or this editor. */
+  readonly baseWriter: 'other' | 'self' | null;
+}
+
+export const editForm = new Form<Edited>('Edit', 'Data');
+
+interface Props {
+  readonly path: string;
+  /** The znode's latest state, which can change during editing. */
+  readonly current: Znode;
+  readonly onClose: () => void;
+}
+
 /**
- * Editor for a znode's data. Saving succeeds only if no other client has written the data since editing began. On a conflict, the user sees
- * both versions and chooses one. Saving without an edit writes nothing.
- * `current` is the znode's latest state, which can change during editing.
+ * Editor for a znode's data. Saving succeeds only if no other client has changed the data since editing began. On a conflict, the user sees
+ * both versions and chooses one, or merges them. Saving without an edit writes nothing.
  */
-export function Editor({ path, current, onClose }: { readonly path: string; readonly current: Znode; readonly onClose: () => void }) {
-  const [edited, setEdited] = useState<Edited | null>(() => unsaved.get(path) ?? null);
+export function Editor(props: Props) {
+  const { path, current } = props;
+  const [initial, setInitial] = useState(() => editForm.get(path));
+  useEffect(() => {
+    if (initial !== undefined) return;
+    void draftOf(fromBase64(dataOf(current))).then((draft) => setInitial({ ...draft, base: current, baseWriter: null }));
+  }, []);
+  return initial === undefined ? null : <DraftEditor {...props} initial={initial} />;
+}
+
+function DraftEditor({ path, current, onClose, initial }: Props & { readonly initial: Edited }) {
+  const [edited, change] = useForm(editForm, path, initial);
   const [other, setOther] = useState<Znode | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [isSaving, setSaving] = useState(false);
   const [hasLaterInput, setLaterInput] = useState(false);
 
-  useEffect(() => {
-    if (edited !== null) return;
-    const base = editBaseOf(current);
-    void draftOf(fromBase64(current.data ?? '')).then((draft) => setEdited({ ...draft, ...base, openedMzxid: base.mzxid }));
-  }, []);
-  if (edited === null) return null;
-
-  const change = (next: Edited): void => {
-    unsaved.set(path, next);
-    setEdited(next);
-  };
   const close = (): void => {
-    unsaved.delete(path);
+    editForm.discard(path);
     onClose();
   };
 
   /** Closes the editor, unless the user has typed during the save. That text remains as an edit of the saved data. */
   const saved = (znode: Znode): void => {
-    const latest = unsaved.get(path) ?? edited;
+    const latest = editForm.get(path) ?? edited;
     if (latest.text === edited.text && latest.savesOneLine === edited.savesOneLine) return close();
     setOther(null);
     setLaterInput(true);
-    change({ ...latest, ...editBaseOf(znode) });
+    change({ base: znode, baseWriter: 'self' });
   };
 
-  const save = async ({ version, mzxid, czxid }: EditBase): Promise<void> => {
+  const save = async (base: Znode): Promise<void> => {
     setSaving(true);
     setLaterInput(false);
     setError(null);
@@ -62,18 +76,20 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       if (bytes === null) throw new Error('Invalid hex data. Use two hex digits per byte.');
       const data = toBase64(bytes);
       const newest = await readNewest(path);
-      if (editBaseOf(newest).mzxid !== mzxid) {
+      if (dataOf(newest) !== dataOf(base)) {
         // If the znode already holds the data being saved, there is no conflict. This happens if an earlier save attempt was applied.
-        if ((newest.data ?? '') === data) saved(newest);
+        if (dataOf(newest) === data) saved(newest);
         else setOther(newest);
         setSaving(false);
         return;
       }
       // Preserve the difference between null data and empty data.
       const noData = bytes.length === 0 && newest.noData === true;
+      // The version alone is not enough, because it restarts at 0 if the znode is deleted and recreated.
+      const { version = 0, czxid = '0' } = newest.stat ?? {};
       const parts = [{ check: { path, expectedCzxid: czxid } }, { setData: { path, data, version, ...(noData && { noData }) } }];
       const { results } = await callInOrder<SaveResponse>('Multi', { parts });
-      saved(results[1].setData);
+      saved({ ...results[1].setData, data });
     } catch (failure) {
       if (failure instanceof CallError && failure.reason === 'BADVERSION') {
         setOther(await readNewest(path).catch((error: unknown) => (setError(error), null)));
@@ -85,8 +101,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
   };
 
   if (other !== null) {
-    const { version = 0 } = other.stat ?? {};
-    const isRecreated = editBaseOf(other).czxid !== edited.czxid;
+    const isRecreated = other.stat?.czxid !== edited.base.stat?.czxid;
     return (
       <div class="editor">
         <p class="warning" role="alert">
@@ -95,10 +110,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
           saved.
         </p>
         <div class="versions">
-          <section aria-label="Their version">
-            <h3>Theirs (version {version})</h3>
-            <DataView znode={other} />
-          </section>
+          <TheirVersion znode={other} />
           <section aria-label="Your version">
             <h3>Yours</h3>
             <pre class="data">
@@ -111,14 +123,14 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
           <button type="button" disabled={isSaving} onClick={close}>
             Keep theirs
           </button>
-          <button type="button" class="danger" disabled={isSaving} onClick={() => void save(editBaseOf(other))}>
+          <button type="button" class="danger" disabled={isSaving} onClick={() => void save(other)}>
             Overwrite with yours
           </button>
           <button
             type="button"
             disabled={isSaving}
             onClick={() => {
-              change({ ...edited, ...editBaseOf(other) });
+              change({ base: other, baseWriter: 'other' });
               setOther(null);
             }}
           >
@@ -129,16 +141,18 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     );
   }
 
-  const isLate = !isSaving && Number(editBaseOf(current).mzxid) > Number(edited.mzxid);
+  const { base, baseWriter } = edited;
+  const isLate = !isSaving && Number(current.stat?.mzxid) > Number(base.stat?.mzxid) && dataOf(current) !== dataOf(base);
   return (
     <DraftForm
       name={nameOf(path)}
       draft={edited}
       isSaving={isSaving}
-      onChange={(part) => change({ ...edited, ...part })}
-      onSave={() => (edited.mzxid === edited.openedMzxid && isUnedited(edited) ? close() : void save(edited))}
+      onChange={change}
+      onSave={() => (baseWriter === null && isUnedited(edited) ? close() : void save(base))}
       onCancel={close}
     >
+      {baseWriter === 'other' && <TheirVersion znode={base} />}
       {isLate && <p class="warning">This znode changed after you started editing. Saving will show both versions.</p>}
       {hasLaterInput && !isSaving && (
         <p class="warning" role="status">
@@ -148,6 +162,19 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       <ErrorNote error={error} />
     </DraftForm>
   );
+}
+
+function TheirVersion({ znode }: { readonly znode: Znode }) {
+  return (
+    <section aria-label="Their version">
+      <h3>Theirs (version {znode.stat?.version ?? 0})</h3>
+      <DataView znode={znode} />
+    </section>
+  );
+}
+
+function dataOf({ data = '' }: Znode): string {
+  return data;
 }
 
 /** Reads the znode with linearizable consistency. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { Form, moveUnsaved, useForm } from '../unsaved';
 import { copyDestinationOf } from './check-path';
 import { DestinationField } from './destination-field';
 import { previewCopy } from './previews';
@@ -12,10 +12,18 @@ export interface CopyDialogProps {
   readonly onClose: () => void;
 }
 
+interface CopyInput {
+  readonly typed: string;
+  readonly keepsAcls: boolean;
+}
+
+export const copyForm = new Form<CopyInput>('Copy');
+export const moveForm = new Form<CopyInput>('Move');
+
 /** Copies or moves a znode with its descendants. */
 export function CopyDialog({ path, isMove, onClose }: CopyDialogProps): JSX.Element {
-  const [typed, setTyped] = useState(isMove ? path : `${path}-copy`);
-  const [keepsAcls, setKeepsAcls] = useState(true);
+  const form = isMove ? moveForm : copyForm;
+  const [{ typed, keepsAcls }, update] = useForm(form, path, { typed: isMove ? path : `${path}-copy`, keepsAcls: true });
   const verb = isMove ? 'Move' : 'Copy';
   return (
     <WriteDialog
@@ -25,10 +33,14 @@ export function CopyDialog({ path, isMove, onClose }: CopyDialogProps): JSX.Elem
         previewCopy({ source: path, destination: copyDestinationOf(path, typed), isMove, keepsAcls }, cluster, task)
       }
       inputs={[typed, keepsAcls]}
+      isEdited={form.has(path)}
+      onComplete={(destination) => {
+        if (isMove) moveUnsaved(path, destination, form);
+      }}
       onClose={onClose}
     >
-      <DestinationField value={typed} onChange={setTyped} />
-      <Checkbox checked={keepsAcls} onChange={setKeepsAcls}>
+      <DestinationField value={typed} onChange={(next) => update({ typed: next })} />
+      <Checkbox checked={keepsAcls} onChange={(next) => update({ keepsAcls: next })}>
         Keep ACLs
       </Checkbox>
     </WriteDialog>

@@ -1,8 +1,9 @@
 import { absolutePath, countersOfNames, isReserved, type Cluster } from '@grove/subtree';
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 import { loadChunk } from '../../load-chunk';
 import type { Archive } from '../archive/read-archive';
+import { Form, useForm } from '../unsaved';
 import { importDestinationOf } from './check-path';
 import { DestinationField } from './destination-field';
 import { openAclNotice, previewWrites, type Preview } from './previews';
@@ -10,12 +11,25 @@ import type { Task } from './task';
 import { Checkbox } from './task-dialog';
 import { WriteDialog } from './write-dialog';
 
+interface ImportInput {
+  readonly file: File | undefined;
+  readonly typed: string;
+  readonly keepsAcls: boolean;
+  readonly unwraps: boolean;
+}
+
+export const importForm = new Form<ImportInput>('Import');
+
 /** Imports a zip file: an export of the console, or any directory that `grove import` accepts. */
 export function ImportDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }): JSX.Element {
-  const [file, setFile] = useState<File | undefined>(undefined);
-  const [typed, setTyped] = useState(path.replace(/\/?$/, '/'));
-  const [keepsAcls, setKeepsAcls] = useState(true);
-  const [unwraps, setUnwraps] = useState(true);
+  const initial = { file: undefined, typed: path.replace(/\/?$/, '/'), keepsAcls: true, unwraps: true };
+  const [{ file, typed, keepsAcls, unwraps }, update] = useForm(importForm, path, initial);
+  const showFile = (input: HTMLInputElement | null): void => {
+    if (file === undefined || input?.files?.length !== 0) return;
+    const chosen = new DataTransfer();
+    chosen.items.add(file);
+    input.files = chosen.files;
+  };
   /** The parsed file. It is kept so that the confirmation imports exactly what the preview showed. */
   const parsed = useRef<{ readonly file: File; readonly unwraps: boolean; readonly archive: Archive } | null>(null);
 
@@ -51,18 +65,19 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
       verb="Import"
       makePreview={makePreview}
       inputs={[file, typed, keepsAcls, unwraps]}
+      isEdited={importForm.has(path)}
       onClose={onClose}
     >
       <label class="field">
         Zip file, exported by the console or made from a directory
-        <input type="file" accept=".zip,application/zip" onChange={({ currentTarget }) => setFile(currentTarget.files?.[0])} />
+        <input type="file" accept=".zip,application/zip" ref={showFile} onChange={({ currentTarget }) => update({ file: currentTarget.files?.[0] })} />
       </label>
-      <DestinationField value={typed} onChange={setTyped} />
+      <DestinationField value={typed} onChange={(next) => update({ typed: next })} />
       <p class="faint note">If the path ends with /, an export keeps the name of its root.</p>
-      <Checkbox checked={unwraps} onChange={setUnwraps}>
+      <Checkbox checked={unwraps} onChange={(next) => update({ unwraps: next })}>
         If the file contains a single directory, import its contents
       </Checkbox>
-      <Checkbox checked={keepsAcls} onChange={setKeepsAcls}>
+      <Checkbox checked={keepsAcls} onChange={(next) => update({ keepsAcls: next })}>
         Keep ACLs, if the file has them
       </Checkbox>
     </WriteDialog>

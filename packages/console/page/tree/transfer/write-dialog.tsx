@@ -24,19 +24,21 @@ export interface WriteDialogProps {
   readonly makePreview: (cluster: Cluster, task: Task) => Promise<Preview>;
   /** The values of the form's fields. A change discards the preview. */
   readonly inputs: readonly unknown[];
+  readonly isEdited: boolean;
+  /** Called after everything has been written. */
+  readonly onComplete?: (destination: string) => void;
   readonly onClose: () => void;
   /** The form's fields. */
   readonly children: ComponentChildren;
 }
 
 /** The steps of a copy, move or import: a form, a preview, the writes and a report. */
-export function WriteDialog({ title, verb, makePreview, inputs, onClose, children }: WriteDialogProps): JSX.Element {
+export function WriteDialog({ title, verb, makePreview, inputs, isEdited, onComplete, onClose, children }: WriteDialogProps): JSX.Element {
   const runner = useTask();
   const [acls] = useState(() => new Map<string, readonly Acl[]>());
   const [shown, setShown] = useState<{ readonly preview: Preview; readonly isRepeated: boolean } | null>(null);
   const [hasConsent, setConsent] = useState(false);
   const [acceptsOmissions, setAcceptsOmissions] = useState(false);
-  const [initialInputs] = useState(inputs);
   const [report, setReport] = useState<Report | null>(null);
   useLayoutEffect(() => {
     setShown(null);
@@ -50,6 +52,7 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
     task.signal.throwIfAborted();
     if (shown !== null && isCoveredBy(preview, shown.preview)) {
       const result = await applyPreview(participles[verb], cluster, preview, task);
+      if (result.isComplete) onComplete?.(preview.destination);
       setReport({ ...result, notices: [...result.notices, ...preview.notices] });
     } else {
       setShown({ preview, isRepeated: shown !== null });
@@ -80,7 +83,6 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   }
   const needsConsent = shown?.preview.needsConsent === true;
   const hasOmissions = omissionsIn(shown?.preview.notices ?? []).length > 0;
-  const isEdited = inputs.some((input, at) => input !== initialInputs[at]);
   const action = {
     label: shown === null ? 'Preview' : `${verb} ${countText(shown.preview.steps.length, 'znode')}`,
     isDanger: needsConsent,
