@@ -21,13 +21,23 @@ function readToken(): string {
   return urlToken;
 }
 
-/** Loads the new access token after the user opens the console URL in this tab or in another tab. */
-function renew(): void {
+/** Loads the new access token after the user opens the console URL in this tab or in another tab. Returns true if it has changed. */
+function renew(): boolean {
   const newToken = readToken();
-  if (newToken === token.get()) return;
+  if (newToken === token.get()) return false;
   token.set(newToken);
   isAuthenticated.set(true);
+  return true;
 }
 
-addEventListener('hashchange', renew);
+// A new token is no navigation: the page stays where it was, so that an open form reappears. The router must not see this event.
+addEventListener(
+  'hashchange',
+  (event) => {
+    if (!renew()) return;
+    event.stopImmediatePropagation();
+    history.replaceState(null, '', event.oldURL);
+  },
+  { capture: true },
+);
 addEventListener('storage', renew);

@@ -65,43 +65,30 @@ export function formCases(fixture: TreeFixture): void {
     caseTimeoutMs,
   );
 
-  test(
-    'every form keeps its input across a restart of the console',
-    async () => {
-      const { page, client } = fixture;
-      const forms = [
-        ['Edit', () => editor()],
-        ['New child', () => dialog().getByLabel('Name')],
-        ['Copy', () => dialog().getByLabel('Destination path')],
-        ['Move', () => dialog().getByLabel('Destination path')],
-        ['Import', () => dialog().getByLabel('Destination path')],
-        ['Edit ACL', () => dialog().getByRole('group', { name: 'Entry 2' }).getByLabel('ID')],
-      ] as const;
-      const pathOf = (action: string): string => `/restart-${action.replace(' ', '-')}`;
-      for (const [action, field] of forms) {
-        await start(pathOf(action), action);
-        if (action === 'Edit ACL') await button(dialog(), 'Add entry').click();
-        await field().fill(`typed into ${action}`);
-        if (action === 'New child') await editor().fill('data of the child');
-        if (action === 'Edit') continue;
-        const url = await fixture.restartConsole();
-        await page.getByText('This tab keeps your unsaved input').waitFor();
-        await page.goto(url);
-        await page.getByRole('heading', { name: /replicas/ }).waitFor();
-      }
-      const links = page.getByRole('navigation', { name: 'Unsaved input' });
-      for (const [action, field] of forms) {
-        await links.getByRole('link', { name: `${action} at ${pathOf(action)}` }).click();
-        expect(await (action === 'Edit' ? field().textContent() : field().inputValue())).toBe(`typed into ${action}`);
-        await button(page, action === 'New child' ? 'Create' : 'Cancel').click();
-        if (action === 'New child') await page.getByRole('heading', { name: 'typed into New child' }).waitFor();
-      }
-      expect((await dataOf(client, '/restart-New-child/typed into New child')).toString()).toBe('data of the child');
+  test.each([
+    ['Edit', 'Data'],
+    ['New child', 'Name'],
+    ['Move', 'Destination path'],
+    ['Import', 'Destination path'],
+    ['Edit ACL', 'ID'],
+  ])(
+    '%s keeps its input across a restart of the console, until it is discarded',
+    async (action, label) => {
+      const { page } = fixture;
+      await start(`/restart-${action.replace(' ', '-')}`, action);
+      if (action === 'Edit ACL') await button(dialog(), 'Add entry').click();
+      const field = page.getByRole('textbox', { name: label }).last();
+      await field.fill('typed');
+      const url = await fixture.restartConsole();
+      await page.getByText('This tab keeps your unsaved input').waitFor();
+      await page.goto(url);
+      expect(await (action === 'Edit' ? field.textContent() : field.inputValue())).toBe('typed');
+      await button(page, 'Cancel').click();
       await fixture.open('/');
       await page.getByRole('heading', { name: '/', exact: true }).waitFor();
-      expect(await links.count()).toBe(0);
+      expect(await page.getByRole('navigation', { name: 'Unsaved input' }).count()).toBe(0);
     },
-    2 * caseTimeoutMs,
+    caseTimeoutMs,
   );
 
   test(

@@ -21,6 +21,8 @@ export class Form<Value extends object> {
     readonly label: string,
     /** The tab that contains the form, if any. */
     readonly tab?: ZnodeTab,
+    /** The fields to set if the znode is moved. */
+    readonly afterMove?: Partial<Value>,
   ) {}
 
   get(path: string): Value | undefined {
@@ -55,7 +57,7 @@ export function moveUnsaved(source: string, destination: string, mover: Form<obj
   const moved = (input: UnsavedInput): UnsavedInput => {
     const below = input.form === mover ? null : relativePath(source, input.path);
     const path = below === null ? input.path : absolutePath(destination, below);
-    return input.form.has(path) ? input : { ...input, path };
+    return input.form.has(path) ? input : { form: input.form, path, value: { ...input.value, ...input.form.afterMove } };
   };
   unsaved.set(unsaved.get().map(moved));
 }

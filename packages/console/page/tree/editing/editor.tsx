@@ -17,13 +17,15 @@ interface SaveResponse {
 }
 
 interface Edited extends Draft {
-  /** The state that saving replaces. Only its data is compared, so that the edit stays valid if the znode is moved or restored. */
+  /** The state that saving replaces. */
   readonly base: Znode;
+  /** True if the user has moved the znode, which recreates it. */
+  readonly isMoved?: boolean;
   /** Who wrote `base`, unless the draft was made from it: another client, if editing continued after a conflict, or this editor. */
   readonly baseWriter: 'other' | 'self' | null;
 }
 
-export const editForm = new Form<Edited>('Edit', 'Data');
+export const editForm = new Form<Edited>('Edit', 'Data', { isMoved: true });
 
 interface Props {
   readonly path: string;
@@ -53,6 +55,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
   const [isSaving, setSaving] = useState(false);
   const [hasLaterInput, setLaterInput] = useState(false);
 
+  const isRecreated = (znode: Znode, base: Znode): boolean => edited.isMoved !== true && znode.stat?.czxid !== base.stat?.czxid;
   const close = (): void => {
     editForm.discard(path);
     onClose();
@@ -76,7 +79,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
       if (bytes === null) throw new Error('Invalid hex data. Use two hex digits per byte.');
       const data = toBase64(bytes);
       const newest = await readNewest(path);
-      if (dataOf(newest) !== dataOf(base)) {
+      if (dataOf(newest) !== dataOf(base) || isRecreated(newest, base)) {
         // If the znode already holds the data being saved, there is no conflict. This happens if an earlier save attempt was applied.
         if (dataOf(newest) === data) saved(newest);
         else setOther(newest);
@@ -101,12 +104,12 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
   };
 
   if (other !== null) {
-    const isRecreated = other.stat?.czxid !== edited.base.stat?.czxid;
+    const isNew = isRecreated(other, edited.base);
     return (
       <div class="editor">
         <p class="warning" role="alert">
-          Another client {isRecreated ? 'deleted and recreated' : 'modified'} this znode{' '}
-          <Ago ms={(isRecreated ? other.stat?.ctimeMs : other.stat?.mtimeMs) ?? 0} />, while you were editing. Your changes have not been
+          Another client {isNew ? 'deleted and recreated' : 'modified'} this znode{' '}
+          <Ago ms={(isNew ? other.stat?.ctimeMs : other.stat?.mtimeMs) ?? 0} />, while you were editing. Your changes have not been
           saved.
         </p>
         <div class="versions">
