@@ -125,9 +125,10 @@ interface ErrorBody {
 
 async function post(method: string, request: object, { service = 'CoordinationService', replica, signal }: CallOptions): Promise<Response> {
   const prefix = replica === undefined ? '' : `/replica/${replica}`;
+  const sentToken = token.get();
   const response = await fetch(`${prefix}/grove.v1.${service}/${method}`, {
     method: 'POST',
-    headers: { 'content-type': 'application/json', authorization: `Bearer ${token.get()}` },
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${sentToken}` },
     body: JSON.stringify(request),
     ...(signal !== undefined && { signal }),
   }).catch((error: unknown) => {
@@ -144,7 +145,8 @@ async function post(method: string, request: object, { service = 'CoordinationSe
       throw unanswered(failure, signal);
     })) as ErrorBody,
   );
-  if (error.reason === 'NOTOKEN') isAuthenticated.set(false);
+  // The refusal of an earlier token can arrive after the page has received the new one.
+  if (error.reason === 'NOTOKEN' && sentToken === token.get()) isAuthenticated.set(false);
   if (error.reason === 'WRONGCLUSTER' && replica === undefined) isOtherCluster.set(true);
   if (error.reason === 'CONNECTIONLOSS' && replica === undefined) recordFailure(error.message);
   throw error;
