@@ -58,6 +58,8 @@ type HistoryServiceClient interface {
 	Diff(ctx context.Context, in *DiffRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[DiffResponse], error)
 	// Restore returns a subtree to its state at a past moment, with ordinary writes that are authorized as the caller's.
 	// It is not atomic. If it is cancelled or fails, the completed writes remain, and repeating the call continues the work.
+	// It fails with INCOMPLETE before its first write if it would delete or overwrite the only copy of a znode that existed at the
+	// moment, and that one write has since moved into the subtree. A dry run reports its steps, and then fails in the same way.
 	Restore(ctx context.Context, in *RestoreRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RestoreResponse], error)
 	// PurgeHistory deletes all history on every replica, together with the deleted data in their logs and snapshots. It
 	// returns after this replica has done so; a replica that is down purges when it catches up. Backups are not affected.
@@ -199,6 +201,8 @@ type HistoryServiceServer interface {
 	Diff(*DiffRequest, grpc.ServerStreamingServer[DiffResponse]) error
 	// Restore returns a subtree to its state at a past moment, with ordinary writes that are authorized as the caller's.
 	// It is not atomic. If it is cancelled or fails, the completed writes remain, and repeating the call continues the work.
+	// It fails with INCOMPLETE before its first write if it would delete or overwrite the only copy of a znode that existed at the
+	// moment, and that one write has since moved into the subtree. A dry run reports its steps, and then fails in the same way.
 	Restore(*RestoreRequest, grpc.ServerStreamingServer[RestoreResponse]) error
 	// PurgeHistory deletes all history on every replica, together with the deleted data in their logs and snapshots. It
 	// returns after this replica has done so; a replica that is down purges when it catches up. Backups are not affected.

@@ -49,19 +49,11 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
         </p>
         {mayRestore && (
           <div class="actions" role="group" aria-label="Restore">
-            <button
-              type="button"
-              title="Preview a restore of the state before this change"
-              onClick={() => onRestore('before')}
-            >
+            <button type="button" title="Preview a restore of the state before this change" onClick={() => onRestore('before')}>
               Restore to before
             </button>
             {tone !== 'deleted' && (
-              <button
-                type="button"
-                title="Preview a restore of the state after this change"
-                onClick={() => onRestore('after')}
-              >
+              <button type="button" title="Preview a restore of the state after this change" onClick={() => onRestore('after')}>
                 Restore this version
               </button>
             )}

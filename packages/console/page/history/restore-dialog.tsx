@@ -178,8 +178,8 @@ function Scope({ target: { roots, widenedFrom } }: { readonly target: RestoreTar
   return (
     <p class="warning" role="alert">
       This change has {countText(widenedFrom, 'separate path')}, too many to restore individually.{' '}
-      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore
-      only the changes of one path from its own History tab.
+      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore only
+      the changes of one path from its own History tab.
     </p>
   );
 }

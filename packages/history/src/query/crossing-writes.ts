@@ -37,7 +37,7 @@ export async function* crossingWrites(
       zxids.add(storedZxid);
     }
   }
-  if (zxids.size === 0) return yield { changes: [], range, hasMore: false };
   const period = { since: { zxid: range.first.zxid }, until: { zxid: range.last.zxid }, beforeCursor: new Uint8Array(0) };
-  yield* listChanges(source, { path: '/', recursive: true, limit: 0, withoutData: request.withoutData, ...period }, context, zxids);
+  if (zxids.size === 0) yield { changes: [], range, hasMore: false };
+  else yield* listChanges(source, { path: '/', recursive: true, limit: 0, withoutData: request.withoutData, ...period }, context, zxids);
 }

@@ -4,7 +4,15 @@ import { HistoryError } from '@grove/history';
 import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
 import type { Answer, Diff, Limits, Request } from '@grove/subtree';
 import { PastAccess } from '@grove/tree';
-import { ErrorCode, UnrestoredSteps, decodeDiffResponse, decodeListChangesResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
+import {
+  ErrorCode,
+  UnrestoredSteps,
+  decodeDiffResponse,
+  decodeListChangesResponse,
+  decodeUnaryAnswer,
+  encodeOperation,
+  encodeRestoreResponse,
+} from '@grove/wire';
 import type { ListChangesResponse, RestoreRequest } from '@grove/wire';
 import { mayHideUnder } from './hidden-paths';
 import type { RunQuery } from './query-call';

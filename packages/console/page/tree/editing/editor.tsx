@@ -109,8 +109,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
       <div class="editor">
         <p class="warning" role="alert">
           Another client {isNew ? 'deleted and recreated' : 'modified'} this znode{' '}
-          <Ago ms={(isNew ? other.stat?.ctimeMs : other.stat?.mtimeMs) ?? 0} />, while you were editing. Your changes have not been
-          saved.
+          <Ago ms={(isNew ? other.stat?.ctimeMs : other.stat?.mtimeMs) ?? 0} />, while you were editing. Your changes have not been saved.
         </p>
         <div class="versions">
           <TheirVersion znode={other} />

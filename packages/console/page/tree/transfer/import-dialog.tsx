@@ -70,7 +70,12 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
     >
       <label class="field">
         Zip file, exported by the console or made from a directory
-        <input type="file" accept=".zip,application/zip" ref={showFile} onChange={({ currentTarget }) => update({ file: currentTarget.files?.[0] })} />
+        <input
+          type="file"
+          accept=".zip,application/zip"
+          ref={showFile}
+          onChange={({ currentTarget }) => update({ file: currentTarget.files?.[0] })}
+        />
       </label>
       <DestinationField value={typed} onChange={(next) => update({ typed: next })} />
       <p class="faint note">If the path ends with /, an export keeps the name of its root.</p>
