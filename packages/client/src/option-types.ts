@@ -121,6 +121,7 @@ export const watchStreamTypes = {
   giveUpAfterMs: number,
 };
 export const unaryTypes = { ...connectionTypes, timeoutMs: number, auth };
+export const initializeTypes = { ...unaryTypes, replicas: list };
 export const terminateTypes = { ...unaryTypes, force: flag, noWait: flag };
 export const snapshotTypes = { ...connectionTypes, auth, silenceMsMax: number };
 export const writeOnceTypes = {

@@ -2,7 +2,7 @@ import type { Examination, HistoryInfo, Membership, ReplicaStatus, ServerInfo, S
 import { adminCall } from './admin-call';
 import type { Destination, MembershipOptions, UnaryOptions } from './admin-call';
 import { checkOptions } from './argument-checks';
-import { sessionsFilterTypes } from './option-types';
+import { initializeTypes, sessionsFilterTypes } from './option-types';
 
 /** The administrative calls that are addressed to one replica. */
 
@@ -148,8 +148,14 @@ export function localMembers(endpoint: string, options: MembershipOptions = {}):
  * Bootstraps a new cluster through the replica at `endpoint`, as `grove init` does. If a cluster exists, nothing changes, and
  * `bootstrapped` is false. Default timeout: 5,000 ms.
  * @throws {@link GroveError} NEWCONFIGNOQUORUM if a member has not started, NOAUTH if a superuser is configured and the caller is not one,
- * or BADARGUMENTS if the replica's settings forbid it.
+ * or BADARGUMENTS if the replica's settings forbid it, if they differ from another replica's, or if its `--members` omits one of the
+ * replica IDs in `replicas`.
  */
-export function initializeCluster(endpoint: string, options: MembershipOptions = {}): Promise<{ readonly bootstrapped: boolean }> {
-  return adminCall(endpoint, 'InitializeCluster', {}, options);
+export async function initializeCluster(
+  endpoint: string,
+  options: MembershipOptions & { readonly replicas?: readonly number[] } = {},
+): Promise<{ readonly bootstrapped: boolean }> {
+  checkOptions(options, initializeTypes);
+  const { replicas = [], ...callOptions } = options;
+  return adminCall(endpoint, 'InitializeCluster', { replicas }, callOptions);
 }

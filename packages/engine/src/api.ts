@@ -393,9 +393,10 @@ export interface EngineApi extends PeerEvents {
   start(done: (error: Error | null) => void): void;
   /**
    * Permits this replica to bootstrap a new cluster, as soon as all initial members have reported empty data directories. The permission
-   * ends with the process. `members` replaces the configured ones, and overrides `joinsOnly`. Returns the reason for a refusal, or null.
+   * ends with the process. `members` replaces the configured ones, and overrides `joinsOnly`. `expected` are replicas that must be among
+   * them. Returns the reason for a refusal, such as a difference between the replicas' settings, or null.
    */
-  initialize(members?: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[]): string | null;
+  initialize(members?: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[], expected?: readonly ReplicaId[]): string | null;
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The

@@ -96,8 +96,8 @@ export interface Startup {
   readonly rollbackDetector: RollbackDetector;
   /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
   readonly admittedVersion: number;
-  /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
-  readonly bootstrapLevel: number;
+  /** True if this process has just taken part in the bootstrap, so the first election need not wait for a timeout. */
+  readonly isNewCluster: boolean;
   /** Called after each step of a migration from or to ZooKeeper. */
   onImportPhaseChanged(): void;
 }

@@ -127,10 +127,10 @@ export class Engine implements EngineApi {
       clock,
       transport,
       host,
-      (config, version, level, lineage) => {
-        recovered.log.saveInitialConfig(config, lineage, (error) => {
+      (config, version, decision, lineage) => {
+        recovered.log.saveInitialConfig(config, lineage, decision, (error) => {
           if (error !== null) host.fatal('failed to write the initial cluster configuration', error);
-          else if (!this.stopping) this.join(recovered, config, version, recovered.damaged ? 0 : level);
+          else if (!this.stopping) this.join(recovered, config, version, decision !== null && !recovered.damaged);
         });
       },
     );
@@ -138,7 +138,7 @@ export class Engine implements EngineApi {
   }
 
   /** Starts this replica as a member of the cluster. See `Startup` for the last two parameters. */
-  private join(recovered: Recovered, config: ClusterConfig, admittedVersion = 0, bootstrapLevel = 0): void {
+  private join(recovered: Recovered, config: ClusterConfig, admittedVersion = 0, isNewCluster = false): void {
     this.bootstrap = null;
     this.gate = null;
     const { options, ports, snapshots, rollbackDetector, notifyImportListeners: onImportPhaseChanged } = this;
@@ -148,7 +148,7 @@ export class Engine implements EngineApi {
       snapshots,
       rollbackDetector,
       admittedVersion,
-      bootstrapLevel,
+      isNewCluster,
       onImportPhaseChanged,
     });
     context.live.start();
@@ -479,8 +479,8 @@ export class Engine implements EngineApi {
     return this.bootstrap?.hasFoundCluster ?? false;
   }
 
-  initialize(members?: EngineOptions['initialMembers']): string | null {
-    if (this.bootstrap !== null) return this.bootstrap.initialize(members);
+  initialize(members?: EngineOptions['initialMembers'], expected?: readonly ReplicaId[]): string | null {
+    if (this.bootstrap !== null) return this.bootstrap.initialize(members, expected);
     return this.recovered === null ? 'this replica is still starting; try again' : 'this replica already belongs to a cluster';
   }
 

@@ -27,3 +27,4 @@ export { SnapshotWriter } from './snapshot-writer';
 export { SegmentedStore } from './segmented-store';
 export { SerialQueue } from './serial-queue';
 export { decodeTailMarker } from './tail-marker-codec';
+export type { BootstrapDecision } from './record-codec';

@@ -10,6 +10,7 @@ export const LogKey = {
   base: named('base'),
   boots: named('boots'),
   initialConfig: named('initial-config'),
+  bootstrap: named('bootstrap'),
   startConfig: named('start-config'),
   damage: named('damage'),
   journal: named('journal'),

@@ -52,7 +52,7 @@ function never(): never {
 const stepsWith = (last: readonly Block[], compactedTo: number): readonly Step[] => [
   {
     name: 'first configuration',
-    run: (store, done) => store.saveInitialConfig(CONFIG, LINEAGE, done),
+    run: (store, done) => store.saveInitialConfig(CONFIG, LINEAGE, null, done),
     after: (c) => ({ ...c, hasInitialConfig: true }),
   },
   {

@@ -6,7 +6,7 @@ import { LogStore, type OpenedLog } from './log-store';
 
 test('a formatted data directory keeps its identity and counts each boot', () => {
   const machine = formattedMachine();
-  finish(machine, (done) => machine.store.saveInitialConfig(CONFIG, LINEAGE, done));
+  finish(machine, (done) => machine.store.saveInitialConfig(CONFIG, LINEAGE, null, done));
   expect(machine.store.boots).toBe(1);
   for (const boots of [2, 3]) {
     machine.kv.crash();

@@ -8,6 +8,7 @@ import { emptyLogOf, verifyLog, type VerifiedLog } from './log-verification';
 import { attempt } from './optional-methods';
 import type { Attempted, KeyValueOp, KeyValueStore, TailMarkerFile } from './ports';
 import {
+  encodeBootstrapDecision,
   encodeConfigRecord,
   encodeCounter,
   encodeHardState,
@@ -15,6 +16,7 @@ import {
   encodeLineage,
   encodeLogBase,
   encodeText,
+  type BootstrapDecision,
   type DataDirectoryIdentity,
 } from './record-codec';
 import type { TailMarker } from './tail-marker-codec';
@@ -105,6 +107,7 @@ export class LogStore {
   private replacing = false;
   private isSoleVoter: boolean | undefined;
   private currentLineage = BOOTSTRAP_LINEAGE;
+  private decision: BootstrapDecision | null = null;
   private lastWrittenCommitIndex = 0;
   private lastPurgedZxid = 0;
   /** The commit position that will be persisted together with the next appended blocks. */
@@ -173,6 +176,11 @@ export class LogStore {
     return this.currentLineage;
   }
 
+  /** Null if this replica was not an initial member, or if the cluster was recovered, or bootstrapped by 0.6.0 or earlier. */
+  get bootstrapDecision(): BootstrapDecision | null {
+    return this.decision;
+  }
+
   /** The last value passed to `notePurged`, by this or an earlier process; 0 if there is none. */
   get purgedZxid(): number {
     return this.lastPurgedZxid;
@@ -220,6 +228,7 @@ export class LogStore {
   format(incarnation: string, clusterName: string, done: (error: Error | null) => void): void {
     const replaced = this.replacing || this.identity !== null;
     this.currentLineage = BOOTSTRAP_LINEAGE;
+    this.decision = null;
     this.isSoleVoter = undefined;
     this.lastPurgedZxid = 0;
     const identity: DataDirectoryIdentity = { incarnation, clusterName, replaced, level: 1 };
@@ -251,10 +260,17 @@ export class LogStore {
   }
 
   /** Persists the initial members of the cluster. Must complete before the replica uses them to bootstrap. */
-  saveInitialConfig(config: ClusterConfig, lineage: Lineage, done: (error: Error | null) => void): void {
+  saveInitialConfig(
+    config: ClusterConfig,
+    lineage: Lineage,
+    decision: BootstrapDecision | null,
+    done: (error: Error | null) => void,
+  ): void {
     this.currentLineage = lineage;
+    this.decision = decision;
     const ops = [put(LogKey.initialConfig, encodeConfigRecord(config))];
     if (lineage.id !== '') ops.push(put(LogKey.lineage, encodeLineage(lineage)));
+    if (decision !== null) ops.push(put(LogKey.bootstrap, encodeBootstrapDecision(decision)));
     this.queue.write(ops, true, null, done);
   }
 
@@ -520,6 +536,7 @@ export class LogStore {
       });
     }
     this.currentLineage = verified.lineage;
+    this.decision = verified.bootstrapDecision;
     this.lastPurgedZxid = verified.purgedZxid;
     const index = new BlockIndex(base.start, blocks);
     const boots = verified.boots + 1;

@@ -5,6 +5,7 @@ import { endOf, LOG_ORIGIN, openBlock } from './block-codec';
 import { BLOCKS_END, BLOCKS_START, firstIndexOf, LogKey, RECORDS_END, RECORDS_START, sameKey } from './log-keys';
 import type { KeyValueRow, KeyValueStore, TailMarkerFile } from './ports';
 import {
+  decodeBootstrapDecision,
   decodeConfigRecord,
   decodeCounter,
   decodeHardState,
@@ -13,6 +14,7 @@ import {
   decodeLogBase,
   decodeText,
   type LogBase,
+  type BootstrapDecision,
   type DataDirectoryIdentity,
 } from './record-codec';
 import { decodeTailMarker, newerHardState, type TailMarker } from './tail-marker-codec';
@@ -52,6 +54,7 @@ export type VerifiedLog =
       readonly initialConfig: ClusterConfig | null;
       readonly startConfig: ClusterConfig | null;
       readonly lineage: Lineage;
+      readonly bootstrapDecision: BootstrapDecision | null;
       /** Highest index known to be committed. 0 if it is unknown or the log is corrupted. */
       readonly committed: number;
       /** The zxid of the last completed purge, or 0 if it is unknown. */
@@ -172,6 +175,7 @@ export function emptyLogOf(tailMarker: TailMarker, clusterName: string): Verifie
     initialConfig: null,
     startConfig: null,
     lineage: BOOTSTRAP_LINEAGE,
+    bootstrapDecision: null,
     committed: 0,
     purgedZxid: 0,
   };
@@ -264,6 +268,7 @@ function evaluateLog(
     // If the record of the cluster's IDs (the lineage) is lost, assume that the cluster was never recovered or restored. If that assumption
     // is wrong, the peers report the mismatch.
     lineage: read(LogKey.lineage, decodeLineage) ?? BOOTSTRAP_LINEAGE,
+    bootstrapDecision: read(LogKey.bootstrap, decodeBootstrapDecision),
     purgedZxid: read(LogKey.purged, decodeCounter) ?? 0,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };

@@ -141,6 +141,25 @@ export function decodeConfigRecord(bytes: Uint8Array): ClusterConfig | null {
   return payload === null ? null : decodeConfig(payload);
 }
 
+/** What the replica that bootstrapped the cluster decided. The first leader writes it to the log. */
+export interface BootstrapDecision {
+  readonly featureLevel: number;
+  /** If true, the cluster has a closed access policy from its first entry. */
+  readonly isClosed: boolean;
+}
+
+export function encodeBootstrapDecision({ featureLevel, isClosed }: BootstrapDecision): Uint8Array {
+  return fixed(5, (view) => {
+    view.setUint32(0, featureLevel, true);
+    view.setUint8(4, Number(isClosed));
+  });
+}
+
+export function decodeBootstrapDecision(bytes: Uint8Array): BootstrapDecision | null {
+  const view = openFixed(bytes, 5);
+  return view === null ? null : { featureLevel: view.getUint32(0, true), isClosed: view.getUint8(4) !== 0 };
+}
+
 /**
  * Encodes the current and earlier cluster IDs as delimited text. No escaping is needed, because cluster IDs never contain commas or
  * newlines.

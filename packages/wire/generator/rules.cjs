@@ -117,7 +117,7 @@ exports.omittedIfZero = [
   ...['peer.Vote.voterIncarnation', 'peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'peer.MembershipChangeReply.dryRun'],
   ...fieldsOf('peer.TimeoutNow', 'checksDisk', 'leaderBytesPerSecond'),
   ...fieldsOf('peer.SessionReport', 'leaderPriority', 'connectedMembers', 'canWait'),
-  'peer.SessionReportReply.index',
+  ...['peer.SessionReportReply.index', 'peer.Probe.settings', 'peer.ProbeReply.closed'],
   ...fieldsOf('peer.SnapshotChunk', 'confirmed', 'source'),
   ...fieldsOf('peer.SessionAttached', 'superuser', 'generation'),
 ];

@@ -85,6 +85,7 @@ const control: readonly ControlMessage[] = [
     clientAddress: 'grove-0:7410',
     proof: 2 ** 51,
     featureLevel: 2,
+    settings: { members: '9=grove-0.grove:7420', closed: true, superuserX509: 'CN=admin', superuserDigest: '' },
   },
   {
     type: 'probeReply',
@@ -94,6 +95,7 @@ const control: readonly ControlMessage[] = [
     initialConfig: bytes,
     version: 2 ** 40,
     challenge: 2 ** 52,
+    closed: false,
     featureLevel: 2,
     lineage: { id: '', earlierIds: [] },
   },

@@ -3,6 +3,7 @@ import { encodeConfig } from '@grove/storage';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import { defaultEngineOptions } from '../defaults';
+import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import { Bootstrap } from './bootstrap';
@@ -96,6 +97,9 @@ test('ignores member addresses from an older membership version', () => {
 
 const SECURE = { form: false, startsClosed: true, superuserX509: 'CN=admin' };
 const lineages = ({ replicas }: TestCluster): unknown[] => replicas.map(({ engine }) => engine?.lineage ?? null).filter(Boolean);
+/** Returns each replica's feature level, and whether it has an access policy. */
+const firstStates = ({ replicas }: TestCluster): unknown[] =>
+  replicas.map(({ engine }) => [engine?.status().featureLevel, (engine?.policyZxid ?? 0) > 0]);
 
 test.each([1, 3])('%i empty replicas wait for one initialization, and wait again after all data is lost', (count) => {
   const cluster = new TestCluster(count, { form: false });
@@ -152,22 +156,99 @@ test.each([false, true])('no cluster is bootstrapped while one member has --join
   expect(lineages(cluster)).toEqual([]);
 });
 
-test('a closed cluster is never open, whenever all replicas crash during its initialization', () => {
-  for (let crashAtMs = 0; crashAtMs < 400; crashAtMs += crashAtMs < 16 ? 1 : 24) {
+const listing = (...ids: number[]): Partial<EngineOptions> => ({ initialMembers: ids.map((id) => member(id)) });
+
+describe.each<[string, Partial<EngineOptions>, RegExp]>([
+  ['lists only itself', listing(1), /different --members: (1=r1:7420 and 1=r1:7420,2=r2:7420,3=r3:7420|.* and 1=r1:7420\.)/],
+  ['omits a member', listing(1, 2), /different --members/],
+  ['has another address', { initialMembers: [member(1), member(2), member(3, 'other')] }, /3=other:7420/],
+  ['lacks client TLS', { startsClosed: false }, /replica 1 lacks client TLS/],
+  ['has no superuser', { superuserX509: '' }, /different --superuser-x509/],
+  ['has a password too', { superuserDigest: 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=' }, /different --superuser-digest/],
+])('if replica 1 %s', (_, overrides, difference) => {
+  test('it names the difference, no replica bootstraps, and a restart with the right settings helps', () => {
     const cluster = new TestCluster(3, SECURE);
+    cluster.replica(1).overrides = overrides;
+    cluster.start();
+    cluster.clock.run(200);
+    expect(cluster.replica(1).engine?.initialize()).toMatch(difference);
+    for (const id of [2, 3]) cluster.replica(id).engine?.initialize();
+    cluster.clock.run(5_000);
+    expect(lineages(cluster)).toEqual([]);
+
+    cluster.replica(1).crash();
+    cluster.replica(1).overrides = {};
+    cluster.replica(1).start();
+    cluster.clock.run(200);
+    cluster.replica(1).engine?.initialize();
+    cluster.untilReady();
+    expect(firstStates(cluster)).toEqual(Array(3).fill([FEATURE_LEVEL_NEWEST, true]));
+  });
+});
+
+test('a replica with --form does not bootstrap an open cluster with replicas that would start closed', () => {
+  const cluster = new TestCluster(3, SECURE);
+  cluster.replica(1).overrides = { form: true, startsClosed: false };
+  cluster.start();
+  cluster.clock.run(5_000);
+  expect(lineages(cluster)).toEqual([]);
+  expect(cluster.replica(1).logLines.join()).toContain('replica 1 lacks client TLS or has --form');
+});
+
+test('the first pod waits for a pod that differs in its security settings, but not in the pods that it contacts', () => {
+  const cluster = new TestCluster(4, { ...SECURE, ...listing(1, 2, 3), isPod: true, joinsOnly: true });
+  const last = cluster.replica(4);
+  last.overrides = { ...listing(1, 2, 3, 4), startsClosed: false };
+  cluster.replica(1).start();
+  cluster.clock.run(200);
+  expect(cluster.replica(1).engine?.initialize(last.overrides.initialMembers)).toBeNull();
+  for (const id of [2, 3, 4]) cluster.replica(id).start();
+  cluster.clock.run(5_000);
+  expect(lineages(cluster)).toEqual([]);
+  last.crash();
+  last.overrides = listing(1, 2, 3, 4);
+  last.start();
+  cluster.untilReady();
+  expect(firstStates(cluster)).toEqual(Array(4).fill([FEATURE_LEVEL_NEWEST, true]));
+});
+
+test.each(['has --join', 'has stopped'])('an unlisted replica prevents no bootstrap if it %s', (state) => {
+  const cluster = new TestCluster(2, { form: false });
+  cluster.replica(1).overrides = listing(1);
+  cluster.replica(2).overrides = { joinsOnly: state === 'has --join' };
+  cluster.start();
+  cluster.clock.run(200);
+  if (state === 'has stopped') cluster.replica(2).crash();
+  cluster.clock.run(3_000);
+  expect(cluster.replica(1).engine?.initialize(undefined, [1, 2])).toMatch(/^replica 2 is running, but --members of replica 1 omits it/);
+  expect(cluster.replica(1).engine?.initialize(undefined, [1])).toBeNull();
+  cluster.clock.until(() => cluster.replica(1).engine?.isReady === true);
+});
+
+test.each([true, false])('no crash or change of settings after an initialization changes its level, or closed: %s', (startsClosed) => {
+  let kept = 0;
+  for (let crashAtMs = 0; crashAtMs < 400; crashAtMs += crashAtMs < 2 ? 0.25 : crashAtMs < 16 ? 1 : 24) {
+    const cluster = new TestCluster(3, { ...SECURE, startsClosed });
     cluster.start();
     cluster.clock.run(200);
     expect(cluster.replica(1).engine?.initialize()).toBeNull();
     cluster.clock.run(crashAtMs);
-    for (const replica of cluster.replicas) replica.crash();
+    for (const replica of cluster.replicas) {
+      replica.crash();
+      replica.overrides = { startsClosed: !startsClosed };
+    }
     cluster.start();
     cluster.clock.run(200);
-    cluster.replica(2).engine?.initialize();
+    // If the crash came before the decision was durable, there is no cluster, and the next initialization decides anew.
+    const isKept = lineages(cluster).length > 0;
+    if (isKept) kept += 1;
+    else expect(cluster.replica(2).engine?.initialize()).toBeNull();
     cluster.untilReady();
-    const states = cluster.replicas.map(({ engine }) => [engine?.status().featureLevel, (engine?.policyZxid ?? 0) > 0]);
-    expect({ crashAtMs, states }).toEqual({ crashAtMs, states: Array(3).fill([FEATURE_LEVEL_NEWEST, true]) });
+    const states = Array(3).fill([FEATURE_LEVEL_NEWEST, isKept === startsClosed]);
+    expect({ crashAtMs, states: firstStates(cluster) }).toEqual({ crashAtMs, states });
     cluster.assertHealthy();
   }
+  expect(kept).toBeGreaterThan(30);
 });
 
 test('an existing open cluster stays open when its replicas get TLS', () => {
@@ -191,7 +272,7 @@ test('a peer with other initial members is logged once, and the wait for the mis
   cluster.replica(2).start();
   cluster.clock.run(100_000);
   const linesWith = (text: string): string[] => first.logLines.filter((line) => line.includes(text));
-  expect(linesWith('a different --members')).toEqual([expect.stringContaining('at elsewhere:7420, but this replica lists it at r2:7420')]);
+  expect(linesWith('different --members')).toEqual([expect.stringContaining('2=r2:7420,3=r3:7420 and 1=r1:7420,2=elsewhere:7420')]);
   expect(linesWith('peers not seen yet: 3')).toHaveLength(4);
 });
 

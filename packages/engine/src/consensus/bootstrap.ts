@@ -1,15 +1,18 @@
 import type { ClusterConfig, Member, ReplicaId } from '@grove/raft';
 import { decodeConfig, encodeConfig } from '@grove/storage';
+import type { BootstrapDecision, LogStore } from '@grove/storage';
 import { BOOTSTRAP_LINEAGE, encodeControl } from '@grove/wire';
 import type { ControlMessage, Lineage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
+import { bootstrapSettingsOf, differenceFrom, type Probe } from './bootstrap-settings';
 
-type Probe = Extract<ControlMessage, { type: 'probe' }>;
 type ProbeReply = Extract<ControlMessage, { type: 'probeReply' }>;
 
 /** Interval at which a replica without a cluster probes its peers. */
 const PROBE_INTERVAL_MS = 50;
+/** A peer is forgotten after this many intervals without a probe, because it has stopped or no longer lists this replica. */
+const SILENT_ROUNDS_MAX = 40;
 /** A replica without a cluster logs the peers that it is waiting for. The interval doubles, so that the cause does not scroll away. */
 const LOG_INTERVAL_MS_MIN = 5_000;
 const LOG_INTERVAL_MS_MAX = 5 * 60_000;
@@ -21,13 +24,16 @@ const NEEDS_INIT =
  *
  * Empty directories may mean lost data, so a replica bootstraps only if `initialize` or `--form` permits it, and only after ALL initial
  * members have reported empty data directories. It then knows the incarnation (data directory ID) of every member, and no existing data can
- * be overlooked. The other members join when they find their incarnations in its reply to a probe.
+ * be overlooked. Its settings must also agree with those of every replica that would be a member by either one's list. The other members
+ * join when they find their incarnations in its reply to a probe, and store its decision.
  *
  * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. The replica must not
  * resume as a voter, because it has lost the votes and acknowledgements that were stored in its old data directory.
  */
 export class Bootstrap {
-  private readonly seenMembers = new Map<ReplicaId, Member>();
+  /** The latest probe of each running replica, including this one, and the round in which it arrived. */
+  private readonly probes = new Map<ReplicaId, Probe & { readonly round: number }>();
+  private round = 0;
   private timer: TimerHandle | null = null;
   private finished = false;
   /** The replicas that have replied as members of an existing cluster. */
@@ -36,9 +42,6 @@ export class Bootstrap {
   private readonly probeTargets = new Map<ReplicaId, string>();
   /** The challenge number received from each leader. This replica echoes it so that the leader can verify this replica's address. */
   private readonly challenges = new Map<ReplicaId, number>();
-  /** The peers that have --join. */
-  private readonly joiners = new Set<ReplicaId>();
-  private readonly levels = new Map<ReplicaId, number>();
   /** Version of the newest membership received. */
   private version = 0;
   /** The voters of that membership. */
@@ -47,8 +50,8 @@ export class Bootstrap {
   private isPermitted = this.options.form && !this.options.joinsOnly;
   private lastLoggedMs = 0;
   private logIntervalMs = LOG_INTERVAL_MS_MIN;
-  /** The peers whose settings have been reported as different. */
-  private readonly disagreeing = new Set<ReplicaId>();
+  /** The last difference between the replicas' settings that was logged. */
+  private loggedDifference: string | null = null;
 
   constructor(
     private readonly options: EngineOptions,
@@ -58,32 +61,21 @@ export class Bootstrap {
     private readonly clock: Clock,
     private readonly transport: PeerTransport,
     private readonly host: Host,
-    /**
-     * `version` is the membership version that admitted this replica, or 0 for a bootstrap. `level` is the highest feature level that all
-     * initial members support, or 0 if unknown.
-     */
-    private readonly onFormed: (config: ClusterConfig, version: number, level: number, lineage: Lineage) => void,
+    /** `version` is the membership version that admitted this replica, or 0 for a bootstrap. Only initial members get a `decision`. */
+    private readonly onFormed: (config: ClusterConfig, version: number, decision: BootstrapDecision | null, lineage: Lineage) => void,
   ) {}
 
   begin(): void {
     this.lastLoggedMs = this.clock.nowMs();
-    const self = this.options.initialMembers.find((member) => member.id === this.options.replica);
-    this.recordMember({
-      id: this.options.replica,
-      incarnation: this.incarnation,
-      voter: true,
-      peerAddress: self?.peerAddress ?? '',
-      clientAddress: self?.clientAddress ?? '',
-    });
     for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
     if (this.isNewCluster && !this.isPermitted)
       this.host.log('info', `the data directory is empty, so this replica waits to join a cluster; ${NEEDS_INIT}`);
     this.connect();
-    if (!this.finished) this.sendProbes();
+    this.sendProbes();
   }
 
   /** See `EngineApi.initialize`. */
-  initialize(members?: EngineOptions['initialMembers']): string | null {
+  initialize(members?: EngineOptions['initialMembers'], expected: readonly ReplicaId[] = []): string | null {
     const { isPod = false, joinsOnly, startsClosed, superuserDigest, superuserX509 } = this.options;
     if (this.finished || !this.mayBootstrap)
       return 'this replica has been a member of a cluster, or has found one; to start a new cluster, restart all replicas with empty data directories';
@@ -92,6 +84,11 @@ export class Bootstrap {
     const joiner = members === undefined && joinsOnly ? this.options.replica : this.joiner;
     if (joiner !== undefined)
       return `replica ${joiner} has --join (GROVE_JOIN), so it only joins an existing cluster; for a new cluster, restart it without that setting`;
+    const difference = this.differenceAmong(members ?? this.initialMembers);
+    if (difference !== null) return difference;
+    const omitted = expected.find((id) => !isListed(members ?? this.initialMembers, id));
+    if (omitted !== undefined)
+      return `replica ${omitted} is running, but --members of replica ${this.options.replica} omits it; restart the replicas with the same list, or remove replica ${omitted} from the endpoints`;
     if (startsClosed && superuserDigest === '' && superuserX509 === '')
       return 'a cluster with TLS starts closed, so it needs a superuser; restart the replicas with --superuser-x509 or --superuser-digest';
     this.isPermitted = true;
@@ -103,7 +100,17 @@ export class Bootstrap {
   }
 
   private get joiner(): ReplicaId | undefined {
-    return this.initialMembers.find(({ id }) => this.joiners.has(id))?.id;
+    return this.initialMembers.find(({ id }) => this.probes.get(id)?.joinsOnly === true)?.id;
+  }
+
+  /** A peer that is not among `members` counts too, because its probes show that it lists this replica. It may be waiting to join, though. */
+  private differenceAmong(members: EngineOptions['initialMembers']): string | null {
+    for (const probe of [...this.probes.values()].sort((a, b) => a.replica - b.replica)) {
+      const isInitial = isListed(members, probe.replica) || (probe.joinsOnly !== true && this.options.isPod !== true);
+      const difference = isInitial ? differenceFrom(this.options, probe) : null;
+      if (difference !== null) return difference;
+    }
+    return null;
   }
 
   /** True if this replica may be about to become an initial member of a new cluster. */
@@ -122,7 +129,7 @@ export class Bootstrap {
   }
 
   private unseenMembers(): EngineOptions['initialMembers'] {
-    return this.initialMembers.filter((member) => !this.seenMembers.has(member.id));
+    return this.initialMembers.filter((member) => !this.probes.has(member.id));
   }
 
   stop(): void {
@@ -130,21 +137,24 @@ export class Bootstrap {
     if (this.timer !== null) this.clock.clearTimer(this.timer);
   }
 
-  private sendProbes(): void {
-    const self = this.seenMembers.get(this.options.replica);
-    if (self === undefined || this.finished) return;
-    const { id: replica, incarnation, peerAddress, clientAddress } = self;
-    const { featureLevel } = this.options;
+  private get ownProbe(): Probe {
+    const { options, incarnation } = this;
+    const { replica, featureLevel } = options;
+    const { peerAddress = '', clientAddress = '' } = options.initialMembers.find(({ id }) => id === replica) ?? {};
     // Pods do not bootstrap by themselves, but their first pod includes them.
-    const joinsOnly = this.options.joinsOnly && this.options.isPod !== true;
-    for (const id of this.probeTargets.keys()) {
-      const challenge = this.challenges.get(id) ?? 0;
-      this.transport.send(
-        id,
-        'control',
-        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof: challenge, featureLevel, joinsOnly }),
-      );
-    }
+    const joinsOnly = options.joinsOnly && options.isPod !== true;
+    const settings = bootstrapSettingsOf(options);
+    return { type: 'probe', replica, incarnation, peerAddress, clientAddress, proof: 0, featureLevel, joinsOnly, settings };
+  }
+
+  private sendProbes(): void {
+    this.round += 1;
+    for (const [id, { round }] of this.probes) if (this.round - round > SILENT_ROUNDS_MAX) this.probes.delete(id);
+    const probe = this.ownProbe;
+    this.onProbe(probe.replica, probe);
+    if (this.finished) return;
+    for (const id of this.probeTargets.keys())
+      this.transport.send(id, 'control', encodeControl({ ...probe, proof: this.challenges.get(id) ?? 0 }));
     const nowMs = this.clock.nowMs();
     if (nowMs - this.lastLoggedMs >= this.logIntervalMs) {
       this.logIntervalMs = Math.min(2 * this.logIntervalMs, LOG_INTERVAL_MS_MAX);
@@ -161,7 +171,7 @@ export class Bootstrap {
       .filter(({ id }) => !this.membersWithData.has(id))
       .map(({ id, peerAddress }) => `${id} (${peerAddress})`);
     const empty = this.voters.filter(
-      ({ id, incarnation }) => !this.membersWithData.has(id) && (this.seenMembers.get(id)?.incarnation ?? incarnation) !== incarnation,
+      ({ id, incarnation }) => !this.membersWithData.has(id) && (this.probes.get(id)?.incarnation ?? incarnation) !== incarnation,
     );
     if (empty.length > 0 && 2 * empty.length >= this.voters.length) {
       this.host.log('warn', 'a peer has the data of an existing cluster, but too many of its voters have none to elect a leader', {
@@ -188,28 +198,8 @@ export class Bootstrap {
 
   onProbe(from: ReplicaId, probe: Probe): void {
     if (probe.replica !== from) return;
-    this.warnIfDisagreeing(probe);
-    this.levels.set(from, probe.featureLevel);
-    if (probe.joinsOnly === true) this.joiners.add(from);
-    else this.joiners.delete(from);
-    this.recordMember({
-      id: from,
-      incarnation: probe.incarnation,
-      voter: true,
-      peerAddress: probe.peerAddress,
-      clientAddress: probe.clientAddress,
-    });
-  }
-
-  private warnIfDisagreeing({ replica: peer, peerAddress: address }: Probe): void {
-    const listed = this.options.initialMembers.find(({ id }) => id === peer)?.peerAddress;
-    if (!this.mayBootstrap || this.options.joinsOnly || listed === address || this.disagreeing.has(peer)) return;
-    this.disagreeing.add(peer);
-    this.host.log('warn', 'a peer was started with a different --members', {
-      peer,
-      reason: `it lists itself at ${address}, but this replica ${listed === undefined ? 'does not list it' : `lists it at ${listed}`}`,
-      remedy: 'give all initial members the same --members, and each its own --replica',
-    });
+    this.probes.set(from, { ...probe, round: this.round });
+    this.bootstrapIfAllSeen();
   }
 
   onProbeReply(reply: ProbeReply): void {
@@ -221,7 +211,9 @@ export class Bootstrap {
     // Check whether the configuration lists this replica with its current incarnation (data directory ID). It is listed as a voter after a
     // bootstrap, and as a learner otherwise.
     if (config?.members.some((member) => member.id === this.options.replica && member.incarnation === this.incarnation) === true) {
-      this.finish(config, reply.version, reply.featureLevel, reply.lineage);
+      // The replies of 0.6.0 have only the level.
+      const decision = { featureLevel: reply.featureLevel, isClosed: reply.closed ?? this.options.startsClosed };
+      this.finish(config, reply.version, reply.version === 0 && reply.featureLevel > 0 ? decision : null, reply.lineage);
     } else if (config !== null) this.addProbeTargets(config, reply.version);
   }
 
@@ -263,17 +255,19 @@ export class Bootstrap {
     this.transport.setPeers([...this.probeTargets].map(([id, address]) => ({ id, address })));
   }
 
-  private recordMember(member: Member): void {
-    this.seenMembers.set(member.id, member);
-    this.bootstrapIfAllSeen();
-  }
-
   private bootstrapIfAllSeen(): void {
-    if (this.finished || !this.isNewCluster || this.unseenMembers().length > 0) return;
-    const members = this.initialMembers.flatMap(({ id }) => this.seenMembers.get(id) ?? []).sort((a, b) => a.id - b.id);
+    if (this.finished || !this.isNewCluster) return;
+    const difference = this.differenceAmong(this.initialMembers);
+    if (difference !== null && difference !== this.loggedDifference) this.host.log('warn', `cannot bootstrap a cluster: ${difference}`);
+    this.loggedDifference = difference;
+    if (this.unseenMembers().length > 0) return;
+    const probes = this.initialMembers.flatMap(({ id }) => this.probes.get(id) ?? []).sort((a, b) => a.replica - b.replica);
+    const members = probes.map(({ replica: id, incarnation, peerAddress, clientAddress }) => ({ id, incarnation, voter: true, peerAddress, clientAddress }));
     const unreachable = members.filter((member) => isUnreachable(member, members));
-    if (unreachable.length === 0 && this.isPermitted && this.joiner === undefined)
-      this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
+    if (unreachable.length === 0 && difference === null && this.isPermitted && this.joiner === undefined) {
+      const featureLevel = Math.min(...probes.map((probe) => probe.featureLevel));
+      this.finish({ members }, 0, { featureLevel, isClosed: this.options.startsClosed });
+    }
     for (const member of unreachable) this.failIfListed(member);
   }
 
@@ -287,10 +281,14 @@ export class Bootstrap {
     );
   }
 
-  private finish(config: ClusterConfig, version: number, level: number, lineage = BOOTSTRAP_LINEAGE): void {
+  private finish(config: ClusterConfig, version: number, decision: BootstrapDecision | null, lineage = BOOTSTRAP_LINEAGE): void {
     this.stop();
-    this.onFormed(config, version, version === 0 ? level : 0, lineage);
+    this.onFormed(config, version, decision, lineage);
   }
+}
+
+function isListed(members: EngineOptions['initialMembers'], replica: ReplicaId): boolean {
+  return members.some(({ id }) => id === replica);
 }
 
 /**
@@ -309,8 +307,7 @@ export function probeReply(
   config: ClusterConfig,
   version: number,
   challenge: number,
-  featureLevel: number,
-  lineage: Lineage,
+  { bootstrapDecision: decision, lineage }: Pick<LogStore, 'bootstrapDecision' | 'lineage'>,
 ): Uint8Array {
   const initialConfig = encodeConfig(config);
   return encodeControl({
@@ -321,7 +318,8 @@ export function probeReply(
     initialConfig,
     version,
     challenge,
-    featureLevel,
+    featureLevel: decision?.featureLevel ?? 0,
+    ...(decision !== null && { closed: decision.isClosed }),
     lineage,
   });
 }

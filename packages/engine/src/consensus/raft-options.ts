@@ -6,7 +6,7 @@ import type { EngineOptions } from '../options';
 
 export function createRaft({ options, ports, startup }: Pick<Context, 'options' | 'ports' | 'startup'>): Raft {
   const { incarnation, hardState, snapshot, blocks, logStart, damaged, committed } = startup.recovered;
-  const isNewCluster = startup.bootstrapLevel > 0;
+  const { isNewCluster } = startup;
   const random = (): number => ports.random.next();
   const start = { hardState, snapshot, blocks, logStart, config: startup.config, damaged, committed, isNewCluster, random };
   return new Raft(raftOptions(options, incarnation), blockCodec, start, ports.clock.nowMs());

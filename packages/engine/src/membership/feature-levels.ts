@@ -57,15 +57,19 @@ export class FeatureLevels {
   }
 
   /**
-   * Called when this replica is elected leader. Raises old data to the minimum feature level, and a new cluster to the highest level that
-   * all initial members support. That block precedes every other entry of this leader, so none of them is applied at a lower level.
-   * The same block closes a new cluster, so no crash can leave it open.
+   * Called when this replica is elected leader. Raises old data to the minimum feature level, and a new cluster to the level that its
+   * bootstrap decided. That block precedes every other entry of this leader, so none of them is applied at a lower level. The same block
+   * closes a new cluster, so no crash can leave it open.
    */
   onElected(): void {
-    const { apply, options, startup, tree } = this.context;
+    const { apply, logStore, options, tree } = this.context;
     const isNewCluster = tree.lastTimeMs === 0 && tree.featureLevel === 0 && !apply.hasUnapplied;
-    const isClosed = isNewCluster && options.startsClosed;
-    const level = Math.max(options.featureLevelMin, isNewCluster ? startup.bootstrapLevel : 0, isClosed ? CLOSED_LEVEL_MIN : 0);
+    // The data directories of 0.6.0 and earlier have no decision.
+    const decision = logStore.bootstrapDecision ?? { featureLevel: 0, isClosed: options.startsClosed };
+    const isClosed = isNewCluster && decision.isClosed;
+    // This replica may have been downgraded since the bootstrap.
+    const firstLevel = isNewCluster ? Math.min(decision.featureLevel, options.featureLevel) : 0;
+    const level = Math.max(options.featureLevelMin, firstLevel, isClosed ? CLOSED_LEVEL_MIN : 0);
     if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level, isClosed);
   }
 

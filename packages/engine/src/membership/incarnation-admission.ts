@@ -1,9 +1,7 @@
 import type { Member, ReplicaId } from '@grove/raft';
-import type { ControlMessage } from '@grove/wire';
+import type { Probe } from '../consensus/bootstrap-settings';
 import type { Context } from '../context';
 import { replacement } from './configuration-rules';
-
-export type Probe = Extract<ControlMessage, { type: 'probe' }>;
 
 /** Admission normally takes a few round trips. If a replica waits longer than this, a warning is logged once. */
 const WARN_AFTER_MS = 2_000;

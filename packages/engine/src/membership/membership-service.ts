@@ -258,15 +258,7 @@ export class MembershipService {
   encodeAnnouncement(to: ReplicaId): Uint8Array {
     const { committedConfig, incarnations, logStore, replica, startup, tree } = this.context;
     const challenge = incarnations.challengeOf(to);
-    return probeReply(
-      replica,
-      startup.recovered.incarnation,
-      committedConfig,
-      versionOf(tree),
-      challenge,
-      startup.bootstrapLevel,
-      logStore.lineage,
-    );
+    return probeReply(replica, startup.recovered.incarnation, committedConfig, versionOf(tree), challenge, logStore);
   }
 
   onSnapshot(): void {

@@ -307,7 +307,7 @@ export function beginRecoveredCluster(
         log.persist({ term: position.term, votedFor: null }, null, [], next);
       },
       (next) => {
-        log.saveInitialConfig(config, own, next);
+        log.saveInitialConfig(config, own, null, next);
       },
       (next) => {
         log.resetTo(position, config, next);

@@ -1,11 +1,11 @@
 import type { EngineApi } from '@grove/engine';
-import { decodeListMembersRequest, ErrorCode, messageCodec } from '@grove/wire';
+import { ErrorCode, messageCodec } from '@grove/wire';
 import { refuse, route, whenPermitted, type UnaryRoutes } from './unary-method';
 
 /** Implements InitializeCluster. A call that fails leaves no permission behind, so no cluster appears later by surprise. */
 export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
-  // The request has the same single field as ListMembersRequest.
-  return route(decodeListMembersRequest, (call, reply, caller) => {
+  const decode = (bytes: Uint8Array) => messageCodec.decode('InitializeClusterRequest', bytes);
+  return route(decode, ({ call, replicas }, reply, caller) => {
     if (engine.lineage !== null || engine.hasFoundCluster)
       return reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: false }));
     whenPermitted(engine, { ...call, caller }, 'initializeCluster', reply, () => {
@@ -15,7 +15,7 @@ export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
         const message = `a new cluster needs all of its members, but ${missing} has not connected; start it with the same --members, or read its log`;
         return refuse(reply, { code: ErrorCode.NEWCONFIGNOQUORUM, message });
       }
-      const message = engine.initialize();
+      const message = engine.initialize(undefined, replicas);
       if (message === null) reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: true }));
       else refuse(reply, { code: ErrorCode.BADARGUMENTS, message });
     });

@@ -1,6 +1,6 @@
 /** Implements `grove init`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, initializeCluster, status } from '@grove/client';
+import { ErrorCode, initializeCluster, status, type ReplicaStatus } from '@grove/client';
 import { describeMistakes } from '../../client/connection-error';
 import { unlessInterrupted, type Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
@@ -12,14 +12,20 @@ const RETRY_MS = 100;
 export async function initialize(context: Context): Promise<void> {
   const { auth, connection, terminal } = context;
   const options = { ...connection, auth, timeoutMs: Math.min(PROBE_TIMEOUT_MS, context.timeoutMs) };
-  const { bootstrapped } = await atAnyEndpoint(context, (endpoint) => initializeCluster(endpoint, options));
+  const statusAt = (endpoint: string): Promise<ReplicaStatus> => status(endpoint, { ...connection, timeoutMs: options.timeoutMs });
+  const { bootstrapped, at } = await atAnyEndpoint(context, async (endpoint) => {
+    // A replica knows only the peers that have connected to it, so it cannot tell by itself that its list is too short.
+    const statuses = await Promise.allSettled(context.endpoints.map(statusAt));
+    const replicas = statuses.flatMap((each) => (each.status === 'fulfilled' ? [each.value.replica] : []));
+    return { ...(await initializeCluster(endpoint, { ...options, replicas })), at: endpoint };
+  });
   const noLeader = new CliError(
     bootstrapped
       ? 'the cluster was initialized, but it has no leader yet; `grove check` shows why'
       : 'a cluster already exists, so nothing was changed. It has no leader; `grove check` shows why. Replicas remember a cluster that they have found, so if you have emptied all data directories on purpose, restart all replicas first',
   );
-  const clusterId = await atAnyEndpoint(context, async (endpoint) => {
-    const { leader, clusterId: id = '' } = await status(endpoint, { ...connection, timeoutMs: options.timeoutMs });
+  const clusterId = await atAnyEndpoint(bootstrapped ? { ...context, endpoints: [at] } : context, async (endpoint) => {
+    const { leader, clusterId: id = '' } = await statusAt(endpoint);
     if (leader === 0 || id === '') throw noLeader;
     return id;
   });

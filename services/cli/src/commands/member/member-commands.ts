@@ -13,7 +13,8 @@ const removeMembers = lazily(async () => (await import('./member.js')).removeMem
 
 const initHelp = `
 Replicas with empty data directories wait until you run this command, once, for the whole cluster. Every replica in
-their --members must be running. If a cluster exists, nothing changes.
+their --members must be running, and all must agree on --members, client TLS and the superuser. If a cluster exists,
+nothing changes.
 
 If the replicas have a superuser, this command requires its credentials. With TLS, the new cluster is closed: only
 the superuser can access data until you run \`grove access grant\`.
