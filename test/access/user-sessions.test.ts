@@ -48,6 +48,7 @@ test("an administrator sees each session's identities, without hashes", async ()
   const { out } = await groveAtTerminal(cluster.endpoints(), ...superuser.args, 'sessions', '--user', 'ann');
   expect(out).toMatch(/IDENTITY.*\n.*user:ann[^\n]*\n$/s);
   expect(out).not.toContain('digest');
+  expect((await operate('sessions', '--user', 'user:super')).out).toBe('no sessions\n');
 });
 
 test("a new password ends every use of the old one, and no other user's", async () => {

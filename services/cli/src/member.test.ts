@@ -43,6 +43,13 @@ test("member add, move and remove send the current membership version and the ca
   ]);
 });
 
+test('member move does not reset a client address that it does not name', async () => {
+  await grove('add', '4=h4:7420/public:9000');
+  expect(await grove('move', '4=h4:7421')).toMatchObject({ code: 2, err: expect.stringContaining('public:9000') as string });
+  expect((await grove('move', '4=h4:7421/public:9000')).code).toBe(0);
+  expect(fixture.server.changes).toHaveLength(2);
+});
+
 test('adds and promotes observers, demotes voters, and replaces voters', async () => {
   const four = { replica: 4, peerAddress: 'h4:7420', clientAddress: 'h4:7410' };
   await grove('add', '4=h4:7420', '--observer');

@@ -3,7 +3,7 @@ import type { ClusterConfig, ConfigRejection, Raft, ReplicaId } from '@grove/raf
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
-import { applyChange, clusterMembers, versionOf } from './configuration-rules';
+import { applyChange, clusterMembers, isIncremental, versionOf } from './configuration-rules';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
@@ -171,8 +171,8 @@ export class ChangeProposer {
   private raise(change: MembershipChange, key: string, buildReply: ReplyBuilder): MembershipReply | null {
     const { context } = this;
     const { raft } = context;
-    const { featureLevel = 0, joining, leaving, members } = change;
-    if (members !== null || joining.length > 0 || leaving.length > 0) {
+    const { featureLevel = 0, members } = change;
+    if (members !== null || isIncremental(change)) {
       return buildReply(ErrorCode.BADARGUMENTS, 'a request can change either the feature level or the members, not both');
     }
     const isRaised = context.tree.featureLevel >= featureLevel;

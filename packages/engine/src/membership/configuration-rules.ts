@@ -66,8 +66,8 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
   return { members: config.members.map((member) => (member.id === probe.replica ? learner : member)) };
 }
 
-function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
-  return observing.length + promoting.length + replacing.length > 0;
+export function isIncremental({ joining, leaving, observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
+  return [joining, leaving, observing, promoting, replacing].some(({ length }) => length > 0);
 }
 
 /**
@@ -78,7 +78,7 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
  */
 export function applyChange(config: ClusterConfig, change: MembershipChange): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
-  if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
+  if (change.members !== null && isIncremental(change)) {
     return 'specify either the complete member list or incremental changes, not both';
   }
   const { joining, leaving } = change.members === null ? change : differences(config, change.members);

@@ -71,6 +71,8 @@ test('the feature level is raised on request once every member supports it, and 
   // Raising the feature level again has no effect, and an unsupported level is rejected.
   expect(codeOf(cluster, requestChange(third, raise()))).toBe(0);
   expect(codeOf(cluster, requestChange(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
+  // A raise would ignore any other part of the request.
+  expect(codeOf(cluster, requestChange(third, { ...raise(), promoting: [1] }))).toBe(ErrorCode.BADARGUMENTS);
   cluster.assertHealthy();
 });
 

@@ -12,7 +12,8 @@ export function sessionsOfUser(sessions: readonly KnownSession[], user: string):
   if (/^(?:group|role|world|auth):/.test(user))
     throw usageError(`--user cannot select ${user}; pass one user, or one of the identities that \`grove sessions --json\` shows`);
   const name = policyUserOf(user);
-  // The hash of a digest is masked.
-  const wanted = name === null ? [user.replace(/^(digest:[^:]*).*/s, '$1:x')] : [`user:${name}`, `sasl:${name}`, `digest:${name}:x`];
+  // The hash of a digest is masked. Anybody can choose a digest's name, so `user:NAME` does not select it.
+  const digests = name === user ? [`digest:${name}:x`] : [];
+  const wanted = name === null ? [user.replace(/^(digest:[^:]*).*/s, '$1:x')] : [`user:${name}`, `sasl:${name}`, ...digests];
   return sessions.filter(({ identities = [] }) => identities.some((identity) => wanted.includes(identity)));
 }

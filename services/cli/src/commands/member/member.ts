@@ -52,9 +52,15 @@ export async function addMembers(context: Context, texts: readonly string[], opt
 
 export function moveMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
   return applyEdit(context, options, ({ members }) => {
-    const joining = texts.map(parseMember);
-    const missing = joining.find(({ replica }) => members.every((member) => member.replica !== replica));
-    if (missing !== undefined) throw usageError(`replica ${missing.replica} is not a member; \`grove member list\` shows the IDs`);
+    const joining = texts.map((text) => {
+      const moved = parseMember(text);
+      const { replica, peerAddress, clientAddress } = memberOf(members, moved.replica);
+      if (!text.includes('/') && clientAddress !== parseMember(`${replica}=${peerAddress}`).clientAddress)
+        throw usageError(
+          `replica ${replica} has the client address ${clientAddress}, which this would reset; name it too: ${text}/HOST:CLIENTPORT`,
+        );
+      return moved;
+    });
     return { ...EMPTY_EDIT, joining };
   });
 }
@@ -72,9 +78,8 @@ export function demoteMembers(context: Context, texts: readonly string[], option
   return applyEdit(context, options, ({ members }) => ({
     ...EMPTY_EDIT,
     observing: texts.map(parseNumber).map((replica) => {
-      const member = members.find((each) => each.replica === replica);
-      if (member === undefined) throw usageError(`replica ${replica} is not a member; \`grove member list\` shows the IDs`);
-      return { replica, peerAddress: member.peerAddress, clientAddress: member.clientAddress };
+      const { peerAddress, clientAddress } = memberOf(members, replica);
+      return { replica, peerAddress, clientAddress };
     }),
   }));
 }
@@ -136,6 +141,12 @@ function printResult(context: Context, membership: Membership, notes: readonly s
   show(context, membership);
   for (const note of notes) context.terminal.hint(note);
   return 0;
+}
+
+function memberOf(members: readonly ClusterMember[], replica: number): ClusterMember {
+  const member = members.find((each) => each.replica === replica);
+  if (member === undefined) throw usageError(`replica ${replica} is not a member; \`grove member list\` shows the IDs`);
+  return member;
 }
 
 function parseNumber(text: string): number {
