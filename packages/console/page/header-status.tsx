@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { isResponding, replicaCountText } from '@grove/diagnosis';
+import { isResponding, isUp, replicaCountText } from '@grove/diagnosis';
 import { clusterState, type ClusterPoll } from './cluster/use-cluster';
 import { connection } from './connection';
 import { hashOf } from './route';
@@ -19,7 +19,10 @@ function healthOf(poll: ClusterPoll | null): Health {
   if (cluster.leader === 0) return { tone: 'down', text: `No leader: ${replicaCountText(cluster)}` };
   const problems = findings.filter(({ severity }) => severity === 'problem');
   if (problems.length === 0) return { tone: 'good', text: '' };
-  return { tone: 'degraded', text: cluster.probed.every(isResponding) ? 'The cluster has a problem' : replicaCountText(cluster) };
+  return {
+    tone: 'degraded',
+    text: cluster.probed.every((each) => isUp(cluster, each)) ? 'The cluster has a problem' : replicaCountText(cluster),
+  };
 }
 
 /** Shows the cluster's health, and the connected replica, a recent failover, or a connection error. */

@@ -47,14 +47,20 @@ export function isBootstrapping({ probed }: ClusterOverview): boolean {
   return responding.length > 0 && responding.every(({ status }) => status.term === 0 && status.appliedIndex === 0);
 }
 
-/** Returns the replica count for a summary line, such as "2 of 3 replicas are up". */
-export function replicaCountText({ probed, members }: ClusterOverview): string {
+/** Returns true if the replica responds, reports that it is up, and does not lag. */
+export function isUp({ behind }: ClusterOverview, { replica, status }: ProbedReplica): boolean {
+  return status !== null && status.leader !== 0 && status.notUpReason === undefined && behind.every((lag) => lag.replica !== replica);
+}
+
+/** Returns the replica count for a summary line, such as "2 of 3 replicas are up". Without a leader, it counts those that respond. */
+export function replicaCountText(cluster: ClusterOverview): string {
+  const { probed, members, leader } = cluster;
   for (const { examination } of members.length === 0 ? probed : []) {
     const { 'initial-members-count': count, 'initial-members-missing-count': missing } = examination?.figures ?? {};
     if (count !== undefined && missing !== undefined) return `${count - missing} of ${count} initial members have started`;
   }
   const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
-  const up = probed.filter((each) => isResponding(each) && isCounted(each.replica));
+  const up = probed.filter((each) => isResponding(each) && isCounted(each.replica) && (leader === 0 || isUp(cluster, each)));
   return `${up.length} of ${members.length || probed.length} replicas are up`;
 }
 

@@ -122,10 +122,23 @@ test('the first finding names a wrong port or TLS setting', () => {
 });
 
 test('names a version that does not support the feature level as the only reason why its replica is behind', () => {
-  const catchingUp = { severity: 'warning', name: 'catching-up', problem: 'behind', remedy: 'wait', ofCluster: false } as const;
-  const older = responding(2, { version: '0.1.0', featureLevel: 0, examination: { featureLevelSupported: 1, findings: [catchingUp] } });
+  const older = responding(2, { version: '0.1.0', featureLevel: 0, notUpReason: 'catching up', examination: { featureLevelSupported: 1 } });
   const behind = [2, 3].map((replica) => ({ replica, entries: 7 }));
-  expect(found([responding(1), older, responding(3)], behind)).toEqual(['warning level-unsupported 2', 'warning replica-behind 3']);
+  expect(found([responding(1), older, responding(3)], behind)).toEqual([
+    'problem level-unsupported 2',
+    'problem replica-behind 3',
+    'warning no-spare',
+  ]);
+});
+
+test.each<[string, Changes, Lag[], string]>([
+  ['is catching up', { notUpReason: 'catching up' }, [], 'catching-up'],
+  ['lags without knowing it', {}, [{ replica: 3, entries: 3_800 }], 'replica-behind'],
+  ['has no leader', { leader: 0 }, [], 'cut-off'],
+])('a replica that %s is not up', (_, changes, behind, name) => {
+  const probed = [responding(1), responding(2), responding(3, changes)];
+  expect(found(probed, behind)).toEqual([`problem ${name} 3`, 'warning no-spare']);
+  expect(replicaCountText(overviewOf(probed, behind))).toBe('2 of 3 replicas are up');
 });
 
 test('reports too few voters and a feature level that can be raised', () => {
@@ -142,7 +155,10 @@ test('reports too few voters and a feature level that can be raised', () => {
 });
 
 test('reports lagging replicas and merges identical findings', () => {
-  expect(found([responding(1), responding(2), responding(3)], [{ replica: 2, entries: 7 }])).toEqual(['warning replica-behind 2']);
+  expect(found([responding(1), responding(2), responding(3)], [{ replica: 2, entries: 7 }])).toEqual([
+    'problem replica-behind 2',
+    'warning no-spare',
+  ]);
   const finding = { severity: 'warning', name: 'disk-slow', problem: 'slow', remedy: 'faster', ofCluster: false } as const;
   const same = { examination: { findings: [finding] } };
   const other = {

@@ -1,7 +1,7 @@
 import type { ClusterMember } from '@grove/wire';
 import { missingBackup, overdueScheduledBackup, unconfiguredContinuousBackup } from './backup-findings';
 import { isResponding, type ProbedReplica } from './probed-replica';
-import { isBootstrapping, type ClusterFinding, type ClusterOverview } from './cluster-overview';
+import { isBootstrapping, isUp, type ClusterFinding, type ClusterOverview } from './cluster-overview';
 import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
 
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
@@ -12,6 +12,8 @@ const TRANSIENT_FINDINGS = ['catching-up', 'replica-behind', 'versions-mixed'];
 
 /** Findings that are only symptoms if a replica waits for a higher feature level, and whose remedies would do harm. */
 const SYMPTOMS_OF_LOW_LEVEL = ['no-leader', 'cut-off', 'versions-mixed', 'level-not-raised'];
+
+const CAUSES_OF_NOT_UP = ['level-too-low', 'state-differs', 'disk-hangs'];
 
 const order = ['problem', 'warning', 'note'];
 
@@ -34,6 +36,7 @@ export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFindi
     ...missingBackup(cluster),
     ...overdueScheduledBackup(cluster),
     ...unconfiguredContinuousBackup(cluster),
+    ...notUp(cluster),
     ...lag(cluster),
     ...clockSkew(cluster),
     ...versions(cluster),
@@ -202,8 +205,10 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { probed, leader, caughtUp } = cluster;
   const { voters, needed } = majority(cluster);
   if (leader === 0 || voters.length === 0) return;
-  const follows = (replica: number): boolean =>
-    caughtUp.includes(replica) || probed.some((each) => each.replica === replica && isResponding(each) && each.status.leader !== 0);
+  const follows = (replica: number): boolean => {
+    const responding = probed.find((each) => each.replica === replica && isResponding(each));
+    return responding === undefined ? caughtUp.includes(replica) : isUp(cluster, responding);
+  };
   const hasLeaderReport = probed.some(({ replica, examination }) => replica === leader && examination !== null);
   const isUnknown = (replica: number): boolean =>
     !hasLeaderReport && probed.some((each) => each.replica === replica && each.status === null && each.silence?.kind === 'unrelayed');
@@ -226,7 +231,7 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
       problem: `${working} of ${voters.length} voters are up, and a quorum needs ${needed}. If one more fails, the cluster loses quorum`,
       remedy:
         working < voters.length
-          ? 'bring the missing voters back up, and do not restart any other voter until they are running'
+          ? 'bring the missing voters back up, and do not restart any other voter until they are up'
           : (awaitVoters ??
             'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two'),
       replicas: [],
@@ -256,9 +261,25 @@ function ownFindings({ probed }: ClusterOverview): ClusterFinding[] {
   return [...merged.values()];
 }
 
+/** Reports the replicas that follow a leader but are not up, unless one of their own findings gives the cause. */
+function* notUp({ probed }: ClusterOverview): Iterable<ClusterFinding> {
+  for (const { replica, status, examination } of probed.filter(isResponding)) {
+    if (status.leader === 0 || status.notUpReason === undefined) continue;
+    if (examination?.findings.some(({ name }) => CAUSES_OF_NOT_UP.includes(name)) === true) continue;
+    yield {
+      severity: 'problem',
+      name: 'catching-up',
+      problem: `this replica is running, but is not up: ${status.notUpReason}`,
+      remedy:
+        "stop no other replica until it is up. If the APPLIED column of `grove status` does not increase, check the replica's disk, its CPU and the network between replicas",
+      replicas: [replica],
+    };
+  }
+}
+
 function lag({ behind }: ClusterOverview): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
-    severity: 'warning',
+    severity: 'problem',
     name: 'replica-behind',
     problem: `this replica is ${entries} entries behind what the cluster had committed a few seconds ago, so it cannot serve clients and adds no fault tolerance`,
     remedy:
@@ -290,7 +311,7 @@ function* unsupportedLevel({ probed }: ClusterOverview): Iterable<ClusterFinding
   for (const { status, examination } of responding) {
     if (examination === null || examination.featureLevelSupported >= level) continue;
     yield {
-      severity: 'warning',
+      severity: 'problem',
       name: 'level-unsupported',
       problem: `this replica cannot catch up: its version ${status.version} supports feature levels up to ${examination.featureLevelSupported}, but the cluster is at level ${level}`,
       remedy: 'install the version that the other replicas run; the feature level cannot be lowered',

@@ -320,6 +320,8 @@ export interface EngineStatus {
   readonly featureLevel: number;
   /** The cause and the remedies, if this replica waits for its cluster to reach the minimum feature level. */
   readonly levelProblem?: string;
+  /** The remedies, while this replica has an empty data directory and waits to bootstrap or join a cluster. */
+  readonly bootstrapAdvice?: string;
   /** The cluster ID. Absent if this replica has none yet. */
   readonly clusterId?: string;
   /** The progress of an import from ZooKeeper. Absent if no import has begun. */
@@ -396,7 +398,10 @@ export interface EngineApi extends PeerEvents {
    * ends with the process. `members` replaces the configured ones, and overrides `joinsOnly`. `expected` are replicas that must be among
    * them. Returns the reason for a refusal, such as a difference between the replicas' settings, or null.
    */
-  initialize(members?: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[], expected?: readonly ReplicaId[]): string | null;
+  initialize(
+    members?: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[],
+    expected?: readonly ReplicaId[],
+  ): string | null;
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The

@@ -454,7 +454,12 @@ export class Engine implements EngineApi {
 
   status(): EngineStatus {
     const levelProblem = this.gate?.problem ?? this.context?.levels.problem ?? null;
-    const lifecycle = { connections: this.connections, ready: this.isReady, ...(levelProblem !== null && { levelProblem }) };
+    const lifecycle = {
+      connections: this.connections,
+      ready: this.isReady,
+      ...(levelProblem !== null && { levelProblem }),
+      ...(this.bootstrap !== null && { bootstrapAdvice: this.bootstrap.advice() }),
+    };
     return this.context === null ? startingStatus(this.options, this.recovered, lifecycle) : memberStatus(this.context, lifecycle);
   }
 

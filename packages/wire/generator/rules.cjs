@@ -97,6 +97,7 @@ exports.signed = [
 /** Fields that are omitted from the decoded object if they are zero, false or empty. An `optional` field is omitted if absent. */
 exports.omittedIfZero = [
   ...['GetServerInfoResponse.clusterId', 'StatusResponse.clusterId', 'StatusResponse.observer', 'SnapshotHeader.clusterUuid'],
+  'StatusResponse.notUpReason',
   ...['peer.Probe.joinsOnly', 'peer.PeerHello.featureLevelMin', 'peer.Progress.receivedMessages', 'peer.DigestSamples.hasOlderVoter'],
   ...['Member.observer', 'Member.replaced', 'ChangeMembersResponse.dryRun'],
   ...fieldsOf('ChangeMembersRequest', 'featureLevel', 'observing', 'promoting', 'replacing'),

@@ -319,7 +319,6 @@ export class Replica {
       readScale: this.orchestrator?.readScale,
       logger,
       status: () => engine.status(),
-      isReady: () => readinessChecks(engine.status()).every(({ problem }) => problem === null),
       availabilityOf: this.availabilityOf,
       nowMs: () => clock.nowMs(),
     });

@@ -22,6 +22,7 @@ export function memberState(
     const time = sinceMs === null || atMs - sinceMs < 1_000 ? '' : ` for ${duration(atMs - sinceMs)}`;
     return { tone: 'problem', text: silence?.kind === 'hangs' ? `not responding${time}` : `down${time}` };
   }
+  if (status.leader !== 0 && status.notUpReason !== undefined) return { tone: 'problem', text: `not up: ${status.notUpReason}` };
   if (status.role === 'leader' && status.replica === cluster.leader) return { tone: 'good', text: 'leader' };
   if (status.leader === 0) return { tone: 'problem', text: 'no leader' };
   if (status.observer === true) return { tone: 'plain', text: 'observer (non-voting)' };

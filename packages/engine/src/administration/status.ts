@@ -7,7 +7,7 @@ import type { Recovered } from '../startup/startup';
 import { storedLevel } from '../startup/upgrade-gate';
 
 /** The part of the status that depends on the replica's lifecycle. */
-type Lifecycle = Pick<EngineStatus, 'connections' | 'ready' | 'levelProblem'>;
+type Lifecycle = Pick<EngineStatus, 'connections' | 'ready' | 'levelProblem' | 'bootstrapAdvice'>;
 type TreeField =
   | 'digest'
   | 'digestZxid'

@@ -186,13 +186,13 @@ export class Bootstrap {
     this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${peers} (${this.advice()})`);
   }
 
-  private advice(): string {
+  advice(): string {
     if (this.options.isPod === true)
       return 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod. If all volumes were lost, no new cluster starts by itself; see docs/operations/kubernetes.md#initialization';
     const joining =
       'to join an existing cluster, this replica must be a member and run at its registered address; see `grove member add` and `grove member move`';
     if (this.isNewCluster)
-      return `${joining}; ${this.isPermitted ? 'a new cluster needs every replica in --members to run with that same list, and without --join' : NEEDS_INIT}`;
+      return `${this.isPermitted ? 'a new cluster needs every replica in --members to run with that same list, and without --join' : NEEDS_INIT}; ${joining}`;
     return this.hasFoundCluster ? joining : `${joining}. If no replica has the cluster's data, see \`grove-replica recover --help\``;
   }
 
@@ -262,7 +262,13 @@ export class Bootstrap {
     this.loggedDifference = difference;
     if (this.unseenMembers().length > 0) return;
     const probes = this.initialMembers.flatMap(({ id }) => this.probes.get(id) ?? []).sort((a, b) => a.replica - b.replica);
-    const members = probes.map(({ replica: id, incarnation, peerAddress, clientAddress }) => ({ id, incarnation, voter: true, peerAddress, clientAddress }));
+    const members = probes.map(({ replica: id, incarnation, peerAddress, clientAddress }) => ({
+      id,
+      incarnation,
+      voter: true,
+      peerAddress,
+      clientAddress,
+    }));
     const unreachable = members.filter((member) => isUnreachable(member, members));
     if (unreachable.length === 0 && difference === null && this.isPermitted && this.joiner === undefined) {
       const featureLevel = Math.min(...probes.map((probe) => probe.featureLevel));

@@ -43,6 +43,8 @@ export interface ReplicaStatus {
   readonly importPhase?: 'importing' | 'finished' | 'exporting';
   /** After a return to ZooKeeper and until the next switch, the zxid of the snapshot that ZooKeeper was given. */
   readonly returnedZxid?: number;
+  /** Why the replica does not count as up. Absent if it is ready, its disk is not stalled, and it votes or is an observer. */
+  readonly notUpReason?: string;
 }
 
 export function toStatusMessage(status: ReplicaStatus): Messages['StatusResponse'] {

@@ -10,9 +10,10 @@ const RETRY_MS = 250;
 const LAST_ATTEMPT_MS = 1_000;
 
 /** The commands that open no session, and so try each endpoint only once, by what they need. */
-const NEEDS: readonly (readonly [RegExp, 'replica' | 'leader'])[] = [
-  [/^(?:init|status|check|top|sessions|history status|backup save)$/, 'replica'],
+const NEEDS: readonly (readonly [RegExp, 'replica' | 'leader' | 'up'])[] = [
+  [/^(?:init|check|top|sessions|history status|backup save)$/, 'replica'],
   [/^(?:member .*|leader|leader transfer|session close)$/, 'leader'],
+  [/^status$/, 'up'],
 ];
 
 /** Returns true if the command `name` makes its own calls instead of opening a session. */
@@ -34,7 +35,8 @@ export async function awaitCluster(name: string, context: Context): Promise<Cont
     const done = new AbortController();
     const options = { ...connection, clusterId: null, timeoutMs: Math.min(PROBE_TIMEOUT_MS, leftMs()), signal: done.signal };
     const responses = endpoints.map(async (endpoint) => {
-      if ((await status(endpoint, options)).leader === 0 && need === 'leader') throw new Error('no leader');
+      const { leader, notUpReason } = await status(endpoint, options);
+      if (need === 'leader' ? leader === 0 : need === 'up' && notUpReason !== undefined) throw new Error('not ready');
     });
     const isServed = await Promise.any(responses).then(
       () => true,

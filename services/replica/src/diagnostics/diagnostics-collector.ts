@@ -2,7 +2,6 @@ import type { EngineApi } from '@grove/engine';
 import type { Examination } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
 import { exposuresOf } from '../process/exposure';
-import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import type { Core } from '../seam';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
@@ -147,7 +146,6 @@ export class DiagnosticsCollector {
     return {
       status,
       backup: this.backups.continuous?.health() ?? null,
-      readiness: readinessChecks(status),
       missingInitialMembers: engine.missingInitialMembers,
       nowMs: Date.now(),
       recent,

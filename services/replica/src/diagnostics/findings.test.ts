@@ -1,4 +1,3 @@
-import { readinessChecks } from '../process/readiness';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { buildFigures } from './figures';
 import { evaluateFindings, type HealthInputs } from './findings';
@@ -18,7 +17,6 @@ const healthy: HealthInputs = {
     sessions: 5_000,
     connections: 2_000,
   },
-  readiness: [],
   missingInitialMembers: [],
   nowMs,
   recent: { syncs: 40_000, slowSyncs: 12, stalledSyncs: 0, syncP99Ms: 20, leaderChanges: 9, leaderTransfers: 6, sessionsExpired: 10 },
@@ -51,7 +49,7 @@ type Changes = Partial<Omit<HealthInputs, 'status'>> & { readonly status?: Parti
 
 function found({ status = {}, ...changes }: Changes): string[] {
   const merged = { ...healthy, ...changes, status: { ...healthy.status, ...status } };
-  return evaluateFindings({ ...merged, readiness: readinessChecks(merged.status) }).map(({ severity, name }) => `${severity} ${name}`);
+  return evaluateFindings(merged).map(({ severity, name }) => `${severity} ${name}`);
 }
 
 test('a healthy replica under load has no findings', () => {
@@ -85,7 +83,6 @@ test.each<[string, Changes]>([
   ['warning import-unfinished', { status: { importPhase: 'importing' } }],
   ['problem zookeeper-port-unbound', { unboundZooKeeperPorts: [2181] }],
   ['problem state-differs', { status: { ready: false, diverged: true } }],
-  ['warning catching-up', { status: { ready: false, role: 'follower', leader: 2 } }],
 ])('%s', (expected, changes) => {
   expect(found(changes)).toEqual([expected]);
 });

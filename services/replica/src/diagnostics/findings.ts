@@ -5,14 +5,12 @@ import type { BackupHealth } from '../backup/backup-supervisor';
 import { expiresImminently, expiresSoon, timeText } from '../process/certificate-expiry';
 import type { Exposure } from '../process/exposure';
 import { sharesOf } from '../process/open-files';
-import type { ReadinessCheck } from '../process/readiness';
 import { staleBackup } from './backup-finding';
 import { stalledSeconds, type Buckets, type RecentCounts } from './recent-counts';
 
 /** The inputs to a replica's health checks. */
 export interface HealthInputs {
   readonly status: EngineStatus;
-  readonly readiness: readonly ReadinessCheck[];
   readonly missingInitialMembers: EngineApi['missingInitialMembers'];
   /** Unix time, in milliseconds. */
   readonly nowMs: number;
@@ -102,11 +100,8 @@ function bootstrap({ missingInitialMembers }: HealthInputs): Iterable<ReplicaFin
   }));
 }
 
-/**
- * Yields findings about whether this replica can serve clients. A missing leader is not reported: `grove check` detects that by querying
- * all replicas.
- */
-function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding> {
+/** Yields the lasting reasons why this replica serves no clients. `grove check` takes any other from its status. */
+function* serving({ status }: HealthInputs): Iterable<ReplicaFinding> {
   if (status.levelProblem !== undefined) {
     yield {
       severity: 'problem',
@@ -121,20 +116,6 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
       name: 'state-differs',
       problem: "this replica's state is corrupted or differs from the majority's; it serves no clients until it is rebuilt",
       remedy: "restart the replica so that its state is rebuilt; keep its logs, and test the machine's memory",
-    };
-    return;
-  }
-  const behind = readiness.find(({ name, problem }) => name === 'log' && problem !== null);
-  if (behind !== undefined) {
-    yield {
-      severity: 'warning',
-      name: 'catching-up',
-      problem:
-        status.evictionCause === undefined
-          ? `this replica is not serving clients yet: ${behind.problem}`
-          : `${status.evictionCause}, so it sends its clients to other replicas`,
-      remedy:
-        "wait for the replica to catch up, and watch the APPLIED column of `grove status`; if the value does not increase, check the replica's disk, its CPU and the network between replicas",
     };
   }
 }

@@ -2,9 +2,11 @@ import type { EngineApi, EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { ReplicaGauges } from '@grove/telemetry';
 import { version } from '../version';
+import { notUpReason } from './readiness';
 
 /** The response of `/status` and of the Status RPC. */
-export interface StatusReport extends Omit<EngineStatus, 'config'> {
+export interface StatusReport extends Omit<EngineStatus, 'config' | 'bootstrapAdvice'> {
+  readonly notUpReason?: string;
   readonly version: string;
   readonly pid: number;
   /** The zxid of the last change of the access policy, or 0 if there is none. */
@@ -21,10 +23,13 @@ export interface StatusReport extends Omit<EngineStatus, 'config'> {
 }
 
 export function statusReport(engine: EngineApi): StatusReport {
-  const { config, ...status } = engine.status();
+  const whole = engine.status();
+  const { config, bootstrapAdvice: _, ...status } = whole;
+  const reason = notUpReason(whole);
   const voters = votersOf(config);
   return {
     ...status,
+    ...(reason !== null && { notUpReason: reason }),
     version,
     pid: process.pid,
     policyZxid: engine.policyZxid,

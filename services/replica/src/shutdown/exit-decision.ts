@@ -11,7 +11,7 @@ export interface MemberState {
 
 export interface ExitFacts {
   readonly replica: number;
-  /** True if this replica has a leader and is caught up. */
+  /** True if this replica is up, as `notUpReason` defines it. */
   readonly isReady: boolean;
   /** How long this replica has been without a leader, or null if it has one. */
   readonly leaderlessMs: number | null;

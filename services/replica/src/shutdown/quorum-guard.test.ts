@@ -24,7 +24,6 @@ function createCluster(
         waitMs,
         logger,
         status: () => ({ ...new FakeEngine().state, replica, config: { members }, diskWaitingMs: replica === stalled ? 3_000 : 0 }),
-        isReady: () => true,
         availabilityOf: (peer) => Promise.resolve(down.has(peer) ? null : guardOf(peer).availability),
         nowMs: () => performance.now(),
       });

@@ -3,6 +3,7 @@ import type { EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Logger } from '@grove/telemetry';
 import type { Availability } from '../peers/availability';
+import { notUpReason } from '../process/readiness';
 import { decideExit, type ExitDecision, type MemberState } from './exit-decision';
 
 /** Which replicas the orchestrator intends to keep running. */
@@ -19,16 +20,12 @@ export interface QuorumGuardDeps {
   readonly readScale?: (() => Promise<Scale>) | undefined;
   readonly logger: Logger;
   status(): EngineStatus;
-  /** Returns true if this replica has a leader and is caught up. */
-  isReady(): boolean;
   /** Returns what the replica at the address reports, or null if it does not respond. */
   availabilityOf(replica: number, peerAddress: string): Promise<Availability | null>;
   nowMs(): number;
 }
 
 const POLL_MS = 500;
-/** A voter whose disk is stalled for this long still serves its clients, but cannot take this replica's place in a quorum. */
-const DISK_STALL_MS = 1_000;
 
 const descriptions: { readonly [State in MemberState['availability']]: string } = {
   down: 'is down',
@@ -53,9 +50,8 @@ export class QuorumGuard {
   /** What this replica reports to its peers. */
   get availability(): Availability {
     if (this.phase === 'leaving') return 'leaving';
-    if (!this.deps.isReady()) return 'unready';
-    if (this.phase === 'waiting') return 'waiting';
-    return this.deps.status().diskWaitingMs >= DISK_STALL_MS ? 'unready' : 'ready';
+    if (notUpReason(this.deps.status()) !== null) return 'unready';
+    return this.phase === 'waiting' ? 'waiting' : 'ready';
   }
 
   /** Resolves once this replica may exit. Call it again before each later step of the shutdown, because a peer may have failed since. */
@@ -118,7 +114,7 @@ export class QuorumGuard {
     this.leaderlessSinceMs = deps.status().leader === 0 ? (this.leaderlessSinceMs ?? nowMs) : null;
     return decideExit({
       replica,
-      isReady: deps.isReady(),
+      isReady: notUpReason(deps.status()) === null,
       leaderlessMs: this.leaderlessSinceMs === null ? null : nowMs - this.leaderlessSinceMs,
       isClusterStopping: scale?.isClusterStopping ?? false,
       members,

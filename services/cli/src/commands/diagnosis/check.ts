@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf, replicaCountText } from '@grove/diagnosis';
-import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/diagnosis';
+import { laggingReplicas, highestCommitIndex, isResponding, isUp, diagnoseCluster, overviewOf, replicaCountText } from '@grove/diagnosis';
+import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
 import { unlessInterrupted } from '../../client/context';
 import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
@@ -43,14 +43,16 @@ export function requireSuperuser({ auth, connection }: Pick<Context, 'auth' | 'c
 }
 
 /**
- * Probes all replicas. If there is no leader or a replica lags, keeps polling for a short time, so that a normal election or writes in
+ * Probes all replicas. If there is no leader or a replica is not up, keeps polling for a short time, so that a normal election or writes in
  * flight are not reported as problems.
  */
 async function pollCluster(context: Context): Promise<ClusterOverview> {
   let probed = await probeAllReplicas(context);
   requireSuperuser(context, probed);
   const committed = highestCommitIndex(probed);
-  const behind = (): readonly Lag[] => laggingReplicas(probed, committed);
+  const overview = (): ClusterOverview => overviewOf(probed, laggingReplicas(probed, committed));
+  const isSettled = (cluster: ClusterOverview): boolean =>
+    cluster.leader !== 0 && probed.filter(isResponding).every((each) => isUp(cluster, each));
   // A replica that was still starting at the first poll may have become the leader since.
   const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
     isResponding(each) || (each.replica === overviewOf(probed).leader && each.silence?.kind === 'down') ? probeAgain(context, each) : each;
@@ -58,12 +60,12 @@ async function pollCluster(context: Context): Promise<ClusterOverview> {
   // If any replica failed to respond, poll at least once more. That replica may have been the leader, and the remaining replicas may have
   // elected a new leader since the first poll.
   let isNew = probed.every(({ silence }) => silence === null);
-  while (!isNew || ((overviewOf(probed).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
+  while (!isNew || (!isSettled(overview()) && Date.now() < untilMs)) {
     if (isNew) await sleep(POLL_INTERVAL_MS);
     isNew = true;
     probed = await Promise.all(probed.map(again));
   }
-  return overviewOf(probed, behind());
+  return overview();
 }
 
 function replicaPrefix(replicas: readonly number[]): string {

@@ -120,7 +120,7 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
   program
     .command('status')
     .description(
-      "show each member's role, log indexes, data checksum (digest) and cluster ID; exits with code 1 if any endpoint is unreachable",
+      "show each member's role, log indexes, data checksum (digest) and cluster ID; exits with code 1 if any endpoint is unreachable or not up",
     )
     .action(toAction(status));
   program.command('check').description('check cluster health and suggest remedies').addHelpText('after', checkHelp).action(toAction(check));

@@ -7,7 +7,7 @@ import { colored } from '../../output/piece';
 import { narrowStatus, wideStatus } from '../../output/status-tables';
 
 /**
- * Prints the status of every endpoint, followed by that of the other members. Returns exit code 1 if any endpoint did not respond. The
+ * Prints the status of every endpoint, followed by that of the other members. Returns exit code 1 if any endpoint is not up. The
  * other members affect neither the exit code nor the JSON output, because scripts use this command to test specific endpoints.
  */
 export async function status(context: Context): Promise<number> {
@@ -26,5 +26,9 @@ export async function status(context: Context): Promise<number> {
   if (context.output === 'json') terminal.out(json(rows.map(({ endpoint, status: found, error }) => ({ endpoint, status: found, error }))));
   else if (answers.length > 0) terminal.out(...(terminal.isInteractive ? narrowStatus(answers) : [wideStatus(answers)]));
   for (const { label, error } of rows) if (error !== null) terminal.note(colored('red', 'grove:'), ` ${label}: ${error}`);
-  return endpoints.every(({ silence }) => silence === null) ? 0 : 1;
+  for (const reason of new Set(answers.flatMap(({ notUpReason }) => notUpReason ?? []))) {
+    const ids = answers.filter(({ notUpReason }) => notUpReason === reason).map(({ replica }) => replica);
+    terminal.note(colored('red', 'grove:'), ` replica ${ids.join(', ')}: not up: ${reason}`);
+  }
+  return endpoints.every(({ silence, status: found }) => silence === null && found?.notUpReason === undefined) ? 0 : 1;
 }
