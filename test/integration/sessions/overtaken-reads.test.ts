@@ -92,6 +92,16 @@ test('P2: every kind of resent read returns what it would have returned before a
   expect(after.map(normalized)).toEqual(before.map(normalized));
 });
 
+test('P2: an unreadable znode outside the prefix does not fail a resent getEphemerals', async () => {
+  await admin.create('/unreadable', '', { acl: [{ rights: 4, identity: { scheme: 'world', id: 'anyone' } }] });
+  await client.create('/members/own', '', { ephemeral: true, parents: true });
+  const { paths } = await overtake(
+    () => client.getEphemerals('/members'),
+    () => admin.delete('/members/own'),
+  );
+  expect(paths).toEqual(['/members/own']);
+});
+
 test('P4, P6: events and resent reads arrive in zxid order, and the watches that they set miss nothing', async () => {
   await admin.create('/watched', 'old');
   const seen: string[] = [];

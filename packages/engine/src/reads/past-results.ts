@@ -74,10 +74,11 @@ export function resultFrom(
 ): ReadResult | null {
   const found = (result: OperationResult): ReadResult => ({ code: 0, result });
   const [root, ...below] = znodes;
-  const hidesSome = znodes.some(({ stat }) => stat === null);
   if (read.type === 'getEphemerals') {
-    const owned = znodes.filter(({ path, stat }) => stat?.ownerSessionId === sessionId && path.startsWith(read.prefix));
-    return hidesSome ? null : found({ type: read.type, paths: owned.map(({ path }) => path) });
+    // The query also returns the siblings that lack the prefix. They do not affect the result, even if they are unreadable.
+    const matching = znodes.filter(({ path }) => path.startsWith(read.prefix));
+    const owned = matching.filter(({ stat }) => stat?.ownerSessionId === sessionId);
+    return root?.stat === null || hidesSome(matching) ? null : found({ type: read.type, paths: owned.map(({ path }) => path) });
   }
   if (read.type === 'getSubtree') {
     const listed = znodes.filter(({ stat }) => read.ephemeralOnly !== true || stat === null || stat.kind === 'ephemeral');
@@ -99,7 +100,7 @@ export function resultFrom(
     case 'getData':
       return found({ type: read.type, stat, ...dataOf(root) });
     case 'getAllChildrenNumber':
-      return hidesSome ? null : found({ type: read.type, count: below.length });
+      return hidesSome(below) ? null : found({ type: read.type, count: below.length });
     case 'getAcl':
       if (current?.type === 'getAcl' && hasSameAcl(current.stat, stat)) return found({ ...current, stat });
       // The history redacts password hashes, even for a caller that may see them.
@@ -116,6 +117,10 @@ export function resultFrom(
     default:
       return null;
   }
+}
+
+function hidesSome(znodes: readonly PastZnode[]): boolean {
+  return znodes.some(({ stat }) => stat === null);
 }
 
 function hasEntries(read: Operation | ReadPart): boolean {
