@@ -46,7 +46,7 @@ const replicaFeatures = [
 /** The entry points that join the core and the features. */
 const replicaEntryPoints = '^services/replica/src/(main|server-program|worker-program)[.]ts$';
 const replicaCore = { path: '^services/replica/src/', pathNot: [...replicaFeatures, replicaEntryPoints, notTests, '[.]testkit[.]ts$'] };
-const featurePackages = ['zookeeper-wire', 'gssapi', 'recipe-service', 'lock-rules', 'history', 'subtree', 'backup', 'continuous-backup'];
+const featurePackages = ['zookeeper-wire', 'gssapi', 'recipe-service', 'history', 'subtree', 'backup', 'continuous-backup'];
 
 module.exports = {
   forbidden: [

@@ -10,7 +10,7 @@ exports.allowedImports = {
   raft: [],
   wire: [],
   'zookeeper-wire': ['wire'],
-  tree: ['wire'],
+  tree: ['wire', 'lock-rules'],
   storage: ['wire', 'raft'],
   engine: ['wire', 'raft', 'tree', 'storage'],
   'lock-rules': [],

@@ -175,6 +175,8 @@ export interface CreateOptions extends AbortOptions {
   readonly acl?: readonly Acl[];
   /** Also create missing parents, as empty persistent znodes with the same ACL. Default: false. */
   readonly parents?: boolean;
+  /** @internal See `CreateRequest.for_recipe`. */
+  readonly forRecipe?: boolean;
 }
 
 /** Makes a write conditional on the znode's version. */
@@ -186,10 +188,14 @@ export interface VersionOption extends AbortOptions {
 /** Options for {@link GroveClient.delete}. */
 export interface DeleteOptions extends VersionOption {
   /**
-   * Also delete all descendants, atomically. Fails with BADARGUMENTS if the subtree exceeds the server's `maxSubtreeDeletions`. Default:
-   * false.
+   * Also delete all descendants, atomically. Fails with BADARGUMENTS if the subtree exceeds the server's `maxSubtreeDeletions`, and with
+   * NOTEMPTY if it contains a lock node of another session. Default: false.
    */
   readonly subtree?: boolean;
+  /** Delete a subtree even if it contains lock nodes of other sessions, whose holders may still be running. Default: false. */
+  readonly breakLocks?: boolean;
+  /** @internal See `DeleteRequest.as_owner`. */
+  readonly asOwner?: boolean;
   /**
    * Fail with BADVERSION unless the znode's `stat.mzxid` has this value. Unlike `version`, this also detects a znode that was deleted and
    * created again. Default: no check.

@@ -35,6 +35,7 @@ export function createOperation(path: string, data: DataInput | null, options: C
     ...(ttlMs !== undefined && { ttlMs }),
     ...(options.acl !== undefined && { acl: options.acl }),
     ...(options.parents === true && { parents: true }),
+    ...(options.forRecipe === true && { forRecipe: true }),
   };
 }
 
@@ -55,7 +56,16 @@ function mzxidCondition({ expectedMzxid }: { readonly expectedMzxid?: number | n
 export function deleteOperation(path: string, options: DeleteOptions): OperationOf<'delete'> {
   checkDeleteOptions(options);
   const version = options.version === undefined || options.version === -1 ? null : options.version;
-  return { type: 'delete', path, version, ...(options.subtree === true && { subtree: true }), ...mzxidCondition(options) };
+  const { subtree, breakLocks, asOwner } = options;
+  return {
+    type: 'delete',
+    path,
+    version,
+    ...(subtree && { subtree }),
+    ...(breakLocks && { breakLocks }),
+    ...(asOwner && { asOwner }),
+    ...mzxidCondition(options),
+  };
 }
 
 export function putOperation(path: string, data: DataInput, options: ClientPutOptions): OperationOf<'put'> {
@@ -75,7 +85,14 @@ function partOf(part: MultiPartInput): MultiPart {
     case 'setData':
       return { ...part, ...dataOf(part.path, part.data), version: part.version ?? null };
     case 'delete':
-      return { type: 'delete', path: part.path, version: part.version ?? null, subtree: part.subtree ?? false, ...mzxidCondition(part) };
+      return {
+        type: 'delete',
+        path: part.path,
+        version: part.version ?? null,
+        subtree: part.subtree ?? false,
+        ...(part.breakLocks && { breakLocks: true }),
+        ...mzxidCondition(part),
+      };
     case 'check':
       return { ...part, version: part.version ?? null };
     default:

@@ -83,6 +83,7 @@ export const createTypes: TypesOf<CreateOptions> = {
   ttlMs: number,
   acl,
   parents: flag,
+  forRecipe: flag,
   signal,
 };
 export const updateTypes: TypesOf<UpdateOptions> = { acl, parents: flag, signal };
@@ -147,7 +148,7 @@ export const membershipChangeTypes: TypesOf<MembershipChange> = {
 };
 
 const versionedTypes: TypesOf<VersionOption> = { version: int32, signal };
-const deleteTypes: TypesOf<DeleteOptions> = { ...versionedTypes, subtree: flag, expectedMzxid: mzxid };
+const deleteTypes: TypesOf<DeleteOptions> = { ...versionedTypes, subtree: flag, breakLocks: flag, asOwner: flag, expectedMzxid: mzxid };
 const freshnessTypes: TypesOf<FreshnessOptions> = { consistency, minZxid: number, signal };
 const readTypes: TypesOf<ReadOptions> = { watch: callback, ...freshnessTypes };
 export const childrenTypes: TypesOf<ChildrenOptions> = {
@@ -179,8 +180,16 @@ const anyPart = { type: oneOf('create', 'delete', 'setData', 'check', 'checkNotE
 const dataPart = { ...anyPart, data: unchecked, noData: flag };
 /** The fields of each operation that has more than a path. */
 const fieldsOfPart: Readonly<Record<string, OptionTypes | undefined>> = {
-  create: { ...dataPart, kind: oneOf(...Object.keys(NodeKindNumber)), sequential: flag, ttlMs: number, acl, parents: flag },
-  delete: { ...anyPart, version: int32, subtree: flag, expectedMzxid: mzxid },
+  create: {
+    ...dataPart,
+    kind: oneOf(...Object.keys(NodeKindNumber)),
+    sequential: flag,
+    ttlMs: number,
+    acl,
+    parents: flag,
+    forRecipe: flag,
+  },
+  delete: { ...anyPart, version: int32, subtree: flag, breakLocks: flag, expectedMzxid: mzxid },
   setData: { ...dataPart, version: int32 },
   check: { ...anyPart, version: int32 },
 };

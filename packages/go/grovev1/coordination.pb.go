@@ -632,7 +632,8 @@ func (x *Identity) GetId() string {
 	return ""
 }
 
-// Acl is an ACL entry: it grants permissions on one znode to one identity. ACLs are not inherited.
+// Acl is an ACL entry: it grants permissions on one znode to one identity. ACLs are not inherited, except with
+// CreateRequest.for_recipe.
 type Acl struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A bit mask of permissions: READ 1, WRITE 2, CREATE 4, DELETE 8, ADMIN 16.
@@ -1060,6 +1061,10 @@ type CreateRequest struct {
 	NoData bool `protobuf:"varint,8,opt,name=no_data,json=noData,proto3" json:"no_data,omitempty"`
 	// The number of the znode's first sequential child, for a copy or a restore.
 	NextSequence int32 `protobuf:"varint,9,opt,name=next_sequence,json=nextSequence,proto3" json:"next_sequence,omitempty"`
+	// Marks a znode that a recipe creates for its own use. If `acl` is empty, the znode and its new parents get the ACL of
+	// the nearest existing ancestor. If the znode is a container, its new parents are containers too, and each of them
+	// becomes persistent once its data, ACL or quota is written. Ignored below feature level 9.
+	ForRecipe bool `protobuf:"varint,10,opt,name=for_recipe,json=forRecipe,proto3" json:"for_recipe,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1159,6 +1164,13 @@ func (x *CreateRequest) GetNextSequence() int32 {
 	return 0
 }
 
+func (x *CreateRequest) GetForRecipe() bool {
+	if x != nil {
+		return x.ForRecipe
+	}
+	return false
+}
+
 func (x *CreateRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -1248,6 +1260,9 @@ type DeleteRequest struct {
 	// If true, only an ephemeral znode of the calling session is deleted, and no permission is required, because closing
 	// the session would delete it too. Any other path fails with NONODE.
 	AsOwner bool `protobuf:"varint,6,opt,name=as_owner,json=asOwner,proto3" json:"as_owner,omitempty"`
+	// From feature level 9, a `subtree` deletion fails with NOTEMPTY if the subtree contains a lock node of another
+	// session. If true, such nodes are deleted too, although their holders may still be running.
+	BreakLocks bool `protobuf:"varint,7,opt,name=break_locks,json=breakLocks,proto3" json:"break_locks,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1322,6 +1337,13 @@ func (x *DeleteRequest) GetExpectedAversion() int32 {
 func (x *DeleteRequest) GetAsOwner() bool {
 	if x != nil {
 		return x.AsOwner
+	}
+	return false
+}
+
+func (x *DeleteRequest) GetBreakLocks() bool {
+	if x != nil {
+		return x.BreakLocks
 	}
 	return false
 }
@@ -1797,6 +1819,8 @@ type PutRequest struct {
 	// znode does not exist. Unlike a version, an `mzxid` is never reused by a znode that was deleted and created again.
 	// A value other than -1 also requires READ on the znode.
 	ExpectedMzxid *int64 `protobuf:"varint,5,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
+	// See CreateRequest.for_recipe.
+	ForRecipe bool `protobuf:"varint,6,opt,name=for_recipe,json=forRecipe,proto3" json:"for_recipe,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1866,6 +1890,13 @@ func (x *PutRequest) GetExpectedMzxid() int64 {
 		return *x.ExpectedMzxid
 	}
 	return 0
+}
+
+func (x *PutRequest) GetForRecipe() bool {
+	if x != nil {
+		return x.ForRecipe
+	}
+	return false
 }
 
 func (x *PutRequest) GetCall() *CallOptions {
@@ -8349,7 +8380,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\vcredentials\x18\x06 \x03(\v2\x14.grove.v1.CredentialR\vcredentials\x12&\n" +
 	"\x0fallow_read_only\x18\a \x01(\bR\rallowReadOnly\x129\n" +
 	"\x19zxid_before_first_attempt\x18\b \x01(\x03R\x16zxidBeforeFirstAttempt\x12&\n" +
-	"\x0flock_session_id\x18\t \x01(\x03R\rlockSessionId\"\xba\x02\n" +
+	"\x0flock_session_id\x18\t \x01(\x03R\rlockSessionId\"\xd9\x02\n" +
 	"\rCreateRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12&\n" +
@@ -8361,19 +8392,24 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12\x18\n" +
 	"\aparents\x18\a \x01(\bR\aparents\x12\x17\n" +
 	"\ano_data\x18\b \x01(\bR\x06noData\x12#\n" +
-	"\rnext_sequence\x18\t \x01(\x05R\fnextSequence\x12)\n" +
+	"\rnext_sequence\x18\t \x01(\x05R\fnextSequence\x12\x1d\n" +
+	"\n" +
+	"for_recipe\x18\n" +
+	" \x01(\bR\tforRecipe\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\\\n" +
 	"\x0eCreateResponse\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\"\n" +
 	"\x04stat\x18\x02 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xb5\x02\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xd6\x02\n" +
 	"\rDeleteRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x05H\x00R\aversion\x88\x01\x01\x12\x18\n" +
 	"\asubtree\x18\x03 \x01(\bR\asubtree\x12*\n" +
 	"\x0eexpected_mzxid\x18\x04 \x01(\x03H\x01R\rexpectedMzxid\x88\x01\x01\x120\n" +
 	"\x11expected_aversion\x18\x05 \x01(\x05H\x02R\x10expectedAversion\x88\x01\x01\x12\x19\n" +
-	"\bas_owner\x18\x06 \x01(\bR\aasOwner\x12)\n" +
+	"\bas_owner\x18\x06 \x01(\bR\aasOwner\x12\x1f\n" +
+	"\vbreak_locks\x18\a \x01(\bR\n" +
+	"breakLocks\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\n" +
 	"\n" +
 	"\b_versionB\x11\n" +
@@ -8408,14 +8444,16 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\b_version\"I\n" +
 	"\x0fSetDataResponse\x12\"\n" +
 	"\x04stat\x18\x01 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xd9\x01\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xf8\x01\n" +
 	"\n" +
 	"PutRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x1f\n" +
 	"\x03acl\x18\x03 \x03(\v2\r.grove.v1.AclR\x03acl\x12\x18\n" +
 	"\aparents\x18\x04 \x01(\bR\aparents\x12*\n" +
-	"\x0eexpected_mzxid\x18\x05 \x01(\x03H\x00R\rexpectedMzxid\x88\x01\x01\x12)\n" +
+	"\x0eexpected_mzxid\x18\x05 \x01(\x03H\x00R\rexpectedMzxid\x88\x01\x01\x12\x1d\n" +
+	"\n" +
+	"for_recipe\x18\x06 \x01(\bR\tforRecipe\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\x11\n" +
 	"\x0f_expected_mzxid\"_\n" +
 	"\vPutResponse\x12\"\n" +

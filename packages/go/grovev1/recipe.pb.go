@@ -678,7 +678,7 @@ type PutItemRequest struct {
 	Priority *int32 `protobuf:"varint,4,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
 	// How long the item stays unavailable, in milliseconds by the cluster's clock; at most 10^13.
 	DelayMs int64 `protobuf:"varint,5,opt,name=delay_ms,json=delayMs,proto3" json:"delay_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
+	// The ACL of the znodes that the call creates. If empty, they get that of their nearest existing ancestor.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
 	// Options, as for any write.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -824,7 +824,7 @@ type TakeItemRequest struct {
 	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
 	// As in HoldRequest.
 	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
+	// The ACL of the znodes that the call creates. If empty, they get that of their nearest existing ancestor.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -1336,7 +1336,7 @@ type EnterBarrierRequest struct {
 	Token int64 `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
 	// As in HoldRequest.
 	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
-	// The ACL of the znodes that the call creates. If empty, they get that of their parent or of `path`, if it exists.
+	// The ACL of the znodes that the call creates. If empty, they get that of their nearest existing ancestor.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
 	// The size of a group, from 1 to 5000. It must be the same for all callers that wait together.
 	Members int32 `protobuf:"varint,7,opt,name=members,proto3" json:"members,omitempty"`

@@ -25,7 +25,10 @@ export function recipeOfName(name: string): ForeignRecipe | null {
   return node.kind === 'read' || node.kind === 'write' ? 'curator-read-write-lock' : null;
 }
 
-/** Returns true if an ephemeral znode with this name holds or waits for a lock, a permit or a leadership, in any known library. */
+/**
+ * Returns true if an ephemeral znode with this name holds or waits for a lock, a permit or a leadership, in any known library. The tree
+ * applies subtree deletions by this rule, so changing its result for any name requires a new feature level.
+ */
 export function isLockName(name: string): boolean {
   return recipeOfName(name) !== null || parseLockNode(name)?.kind === 'semaphore';
 }

@@ -176,7 +176,17 @@ class Comparison {
       // Occasionally use a TTL that is invalid for the kind of znode being created.
       const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.pick([1, 30, 500, 2 ** 40 - 1]) : random.pick([0, 0, 2 ** 40]);
       const acl = random.below(20) === 0 ? { acl: [{ ...OPEN_ACL_ENTRY, rights: 0 }, OPEN_ACL_ENTRY] } : {};
-      return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
+      return {
+        type: 'create',
+        path,
+        ...this.data(),
+        kind,
+        sequential: random.below(4) === 0,
+        ttlMs,
+        parents,
+        ...acl,
+        forRecipe: random.below(2) === 0,
+      };
     }
     if (roll < 60) {
       const path = this.path(true);

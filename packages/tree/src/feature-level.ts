@@ -72,10 +72,12 @@ export const Feature = {
   responseLimit: 8,
   /** The access policy may list revoked certificates. */
   revokedCertificates: 8,
-  /** A container that was created only as a parent becomes persistent if it is written to. */
-  implicitContainers: 9,
   /** A setQuota may keep some of the quota's limits. */
   keptQuotaLimits: 9,
+  /** A recipe's znodes inherit their ACL, and its containers become persistent if they are written to. */
+  recipeZnodes: 9,
+  /** A subtree deletion fails if it would delete a lock node of another session, unless it breaks locks. */
+  protectedLocks: 9,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -1,4 +1,5 @@
 import type { SnapshotVisitor } from '@grove/tree';
+import { IMPLICIT_CONTAINER } from '@grove/tree';
 import { NodeKindNumber, OperationField } from '@grove/wire';
 import type { BaseSnapshot } from '../history-source';
 import { PAUSE_INTERVAL } from './query-budget';
@@ -24,6 +25,7 @@ interface WrittenValues {
 }
 
 const EMPTY_PERSISTENT: WrittenValues = { kind: NodeKindNumber.persistent, owner: 0, data: NO_BYTES, noData: false };
+const EMPTY_IMPLICIT: WrittenValues = { ...EMPTY_PERSISTENT, kind: NodeKindNumber.container, owner: IMPLICIT_CONTAINER };
 
 /** Reads the values that states only refer to. Each pass reads the log in zxid order. */
 export class ValueLoader {
@@ -135,10 +137,11 @@ export class ValueLoader {
     const { entry, operation } = log.writeAt(zxid, states.word(state, partField));
     // A znode with a shorter path than the operation's was created as a missing parent.
     const isParent = paths.lengthOf(states.word(state, Word.path)) < operation.pathEnd - operation.pathStart;
-    if (isParent || operation.field === OperationField.setQuota) return EMPTY_PERSISTENT;
+    const isImplicit = operation.forRecipe && operation.kind === NodeKindNumber.container;
+    if (isParent || operation.field === OperationField.setQuota) return isImplicit ? EMPTY_IMPLICIT : EMPTY_PERSISTENT;
     return {
       kind: operation.kind === 0 ? NodeKindNumber.persistent : operation.kind,
-      owner: operation.kind === NodeKindNumber.ephemeral ? entry.sessionId : operation.ttlMs,
+      owner: operation.kind === NodeKindNumber.ephemeral ? entry.sessionId : isImplicit ? IMPLICIT_CONTAINER : operation.ttlMs,
       data: entry.buffer.subarray(operation.dataStart, operation.dataEnd),
       noData: operation.noData,
     };

@@ -1,4 +1,4 @@
-import { ByteArena, nextVersion, type ScannedZnode } from '@grove/tree';
+import { ByteArena, IMPLICIT_CONTAINER, nextVersion, type ScannedZnode } from '@grove/tree';
 import { NodeKindNumber, nodeKindOf, type Stat } from '@grove/wire';
 import type { QueryBudget } from './query-budget';
 import { RowTable } from './row-table';
@@ -173,6 +173,8 @@ export class ZnodeStates extends RowTable {
     const kind = this.word(state, Word.kind);
     const owner = this.number(state, Numeric.owner);
     const numChildren = this.word(state, Word.childCount);
+    const isWritten = this.word(state, Word.version) !== 0 || this.word(state, Word.aversion) !== 0;
+    const isKept = kind === NodeKindNumber.container && owner === IMPLICIT_CONTAINER && isWritten;
     return {
       czxid: this.number(state, Numeric.czxid),
       mzxid: this.number(state, Numeric.mzxid),
@@ -182,8 +184,8 @@ export class ZnodeStates extends RowTable {
       version: this.word(state, Word.version),
       cversion: (2 * this.word(state, Word.creations) - numChildren) | 0,
       aversion: this.word(state, Word.aversion),
-      kind: nodeKindOf(kind) ?? 'unknown',
-      ownerSessionId: kind === NodeKindNumber.ttl ? 0 : owner,
+      kind: isKept ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
+      ownerSessionId: kind === NodeKindNumber.ephemeral ? owner : 0,
       ttlMs: kind === NodeKindNumber.ttl ? owner : 0,
       dataLength: this.word(state, Word.dataLength),
       numChildren,

@@ -48,6 +48,7 @@ function randomChange(random: SeededRandom): CreateOperation | DeleteOperation |
     sequential,
     ttlMs: kind === 'ttl' ? random.pick([1, 50, 2 ** 39]) : 0,
     parents: random.below(3) > 0,
+    forRecipe: random.below(2) === 0,
     ...(random.below(4) === 0 && { acl: random.pick(ACLS) }),
   };
 }

@@ -55,11 +55,14 @@ export const Field = {
 } as const;
 
 /**
- * Offsets of the Float64 fields in a znode's row. The fields hold safe integers. `owner` is the session ID of an ephemeral znode, or the
- * TTL in ms of a TTL znode. `dataBelow` is the total data size of all descendants. Because `dataBelow` is derived, it is stored in words 14
- * and 15, which are not hashed.
+ * Offsets of the Float64 fields in a znode's row. The fields hold safe integers. `owner` is the session ID of an ephemeral znode, the
+ * TTL in ms of a TTL znode, or `IMPLICIT_CONTAINER`. `dataBelow` is the total data size of all descendants. Because `dataBelow` is derived,
+ * it is stored in words 14 and 15, which are not hashed.
  */
 export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeMs: 3, mtimeMs: 4, owner: 5 } as const;
+
+/** The owner of a container that a recipe has created. Unlike a container that a client has asked for, it is kept once it is written to. */
+export const IMPLICIT_CONTAINER = 1;
 
 /** Values of `Field.kind`. Values 1 to 4 match grove.v1.NodeKind. */
 export const RowKind = { free: 0, persistent: 1, ephemeral: 2, container: 3, ttl: 4, placeholder: 255 } as const;

@@ -3,14 +3,13 @@ import { RecordWriter } from '../memory/record-codec';
 import { utf8Bytes } from '../memory/utf8';
 import { varintBytes } from '../memory/varint';
 import { Field } from '../memory/znode-columns';
-import { ChangeNumber } from '../state/change-history';
 import { ANYONE } from '../state/identity';
 import type { ZnodeStore } from '../state/znode-store';
 import type { AccessChanges } from './access-changes';
 import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { AnswerEncoder } from './answer-encoder';
-import { nextVersion, type CommandExecutor } from './command-executor';
+import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
 
 const VERSION_ANY = -1;
@@ -74,15 +73,10 @@ export class AccessOperations {
     if (!commands.isExpected(operation, row)) {
       return ErrorCode.BADVERSION;
     }
-    store.beginChange(row);
     const before = columns.get(row, Field.acl);
-    columns.set(row, Field.acl, this.request.take());
+    commands.replaceAcl(row, this.request.take());
     this.changes.onAclReplaced(commands.zxid, before);
     store.acls.release(before);
-    columns.set(row, Field.aversion, nextVersion(columns.get(row, Field.aversion)));
-    store.endChange(row);
-    commands.recordChange(ChangeNumber.aclChanged, row);
-    commands.row = row;
     return ErrorCode.OK;
   }
 

@@ -321,9 +321,10 @@ export class AnswerEncoder {
     at = int32Field(stat, at, 0x30, words[base + Field.version] ?? 0);
     at = int32Field(stat, at, 0x38, cversion);
     at = int32Field(stat, at, 0x40, words[base + Field.aversion] ?? 0);
-    at = int32Field(stat, at, 0x48, words[base + Field.kind] ?? 0);
-    const ownerTag = words[base + Field.kind] === RowKind.ttl ? 0x58 : 0x50;
-    at = numberField(stat, at, ownerTag, numbers[numberBase + NumberField.owner] ?? 0);
+    const kind = words[base + Field.kind] ?? 0;
+    at = int32Field(stat, at, 0x48, kind);
+    if (kind !== RowKind.container)
+      at = numberField(stat, at, kind === RowKind.ttl ? 0x58 : 0x50, numbers[numberBase + NumberField.owner] ?? 0);
     at = int32Field(stat, at, 0x60, words[base + Field.dataLength] ?? 0);
     at = int32Field(stat, at, 0x68, childCount);
     this.statLength = at;

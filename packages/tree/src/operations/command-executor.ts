@@ -310,10 +310,23 @@ export class CommandExecutor {
     const numberBase = columns.numberBase(row);
     numbers[numberBase + NumberField.mzxid] = this.zxid;
     numbers[numberBase + NumberField.mtimeMs] = this.timeMs;
+    this.store.keepImplicitContainer(row);
     this.store.hashData(row, noData);
     this.store.dataChanged(row, moreBytes);
     this.store.endChange(row);
     this.recordChange(ChangeNumber.dataChanged, row);
+    this.row = row;
+  }
+
+  /** Replaces the ACL of an existing znode, outside a multi. The caller owns the references to both ACLs. */
+  replaceAcl(row: number, acl: number): void {
+    const { store } = this;
+    store.beginChange(row);
+    store.columns.set(row, Field.acl, acl);
+    store.columns.set(row, Field.aversion, nextVersion(store.columns.get(row, Field.aversion)));
+    store.keepImplicitContainer(row);
+    store.endChange(row);
+    this.recordChange(ChangeNumber.aclChanged, row);
     this.row = row;
   }
 

@@ -258,6 +258,12 @@ export class OperationDecoder {
       case Slot.ephemeralOnly:
         operation.ephemeralOnly = truth;
         return;
+      case Slot.forRecipe:
+        operation.forRecipe = truth;
+        return;
+      case Slot.breakLocks:
+        operation.breakLocks = truth;
+        return;
       case Slot.maxDepth:
         operation.maxDepth = this.low | 0;
         return;

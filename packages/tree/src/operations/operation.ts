@@ -34,6 +34,8 @@ export const Slot = {
   expectedCzxid: 21,
   asOwner: 22,
   ephemeralOnly: 23,
+  forRecipe: 24,
+  breakLocks: 25,
 } as const;
 
 /** The slot of each request field, by its name in the operation table. */
@@ -87,6 +89,8 @@ export class Operation {
   expectedCzxid: number | null = null;
   asOwner = false;
   ephemeralOnly = false;
+  forRecipe = false;
+  breakLocks = false;
 
   reset(field: number): void {
     this.field = field;
@@ -118,5 +122,7 @@ export class Operation {
     this.expectedCzxid = null;
     this.asOwner = false;
     this.ephemeralOnly = false;
+    this.forRecipe = false;
+    this.breakLocks = false;
   }
 }

@@ -84,6 +84,9 @@ export class QuotaOperations {
       return commands.badArguments(fault);
     }
     const code = this.write(limitsZnodePath(path), utf8Bytes(limitsText(limits)));
+    const row = this.rowOf(path);
+    // The history learns of the new kind from the change record of the ACL.
+    if (code === ErrorCode.OK && this.store.isImplicitContainer(row)) commands.replaceAcl(row, this.store.columns.get(row, Field.acl));
     const entry = this.quotas.get(path);
     if (code !== ErrorCode.OK || entry === undefined || this.rowOf(statsZnodePath(path)) !== 0) {
       return code;

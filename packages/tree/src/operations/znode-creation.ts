@@ -3,14 +3,14 @@ import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
-import { Field, RowKind } from '../memory/znode-columns';
+import { Field, IMPLICIT_CONTAINER, RowKind } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import { ADMIN, Policy } from '../policy/policy';
 import { ACL_ENTRY_HEAD_BYTES } from '../state/acl-table';
 import type { QuotaTable } from '../state/quota-table';
 import { nextSequence } from '../state/sequence-floor';
 import type { Session } from '../state/session-table';
-import { ROOT_ROW } from '../state/tree-state';
+import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { CREATED_PARENTS_MAX, TTL_MS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
@@ -129,12 +129,14 @@ export class ZnodeCreation {
       return policy;
     }
 
-    const acl = this.aclRequest.take();
+    const isForRecipe = operation.forRecipe && commands.featureLevel >= Feature.recipeZnodes;
+    const isImplicit = isForRecipe && operation.kind === RowKind.container;
+    const acl = isForRecipe && operation.aclField === 0 ? this.inheritAcl(parent) : this.aclRequest.take();
     if (this.missing > 0) {
-      parent = this.createParents(parent, buffer, operation.pathStart, parentEnd, acl);
+      parent = this.createParents(parent, buffer, operation.pathStart, parentEnd, acl, isImplicit);
     }
     const kind = operation.kind === 0 ? RowKind.persistent : operation.kind;
-    const owner = ephemeral && session !== null ? session.id : operation.ttlMs;
+    const owner = ephemeral && session !== null ? session.id : isImplicit ? IMPLICIT_CONTAINER : operation.ttlMs;
     const row = this.store.prepare(
       kind,
       path,
@@ -162,6 +164,13 @@ export class ZnodeCreation {
       this.access.policyZnode.set(row, policy);
     }
     return ErrorCode.OK;
+  }
+
+  /** Returns a new reference to an ancestor's ACL. The ACL of `/zookeeper` is not inherited, because it could mark a znode as the policy. */
+  private inheritAcl(ancestor: number): number {
+    const acl = ancestor === ROOT_ROW || ancestor > LAST_RESERVED_ROW ? this.store.columns.get(ancestor, Field.acl) : 0;
+    this.store.acls.retain(acl);
+    return acl;
   }
 
   /** Parses the operation's ACL. If the ACL is invalid, sets the error message and returns false. */
@@ -228,7 +237,7 @@ export class ZnodeCreation {
       return commands.badArguments(quotaError);
     }
     if (this.missing > 0) {
-      parent = this.createParents(parent, path, 0, parentEnd, acl);
+      parent = this.createParents(parent, path, 0, parentEnd, acl, false);
     }
     const { zxid, timeMs, ordinal } = commands;
     const row = store.prepare(RowKind.persistent, path, 0, path.length, scan, data, 0, data.length, zxid, timeMs, ordinal, 0);
@@ -276,13 +285,13 @@ export class ZnodeCreation {
     return row;
   }
 
-  /** Creates the missing parents top-down as empty persistent znodes with the given ACL. Returns the row of the deepest parent. */
-  private createParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number): number {
+  /** Creates the missing parents top-down as empty persistent znodes or implicit containers. Returns the row of the deepest parent. */
+  private createParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number, isImplicit: boolean): number {
     const { commands, store, parentScan } = this;
     let parent = ancestor;
     for (let end = this.missingEnd; ; end = this.extendTo(buffer, end, parentEnd)) {
       const row = store.prepare(
-        RowKind.persistent,
+        isImplicit ? RowKind.container : RowKind.persistent,
         buffer,
         start,
         end,
@@ -293,7 +302,7 @@ export class ZnodeCreation {
         commands.zxid,
         commands.timeMs,
         commands.ordinal,
-        0,
+        isImplicit ? IMPLICIT_CONTAINER : 0,
       );
       store.acls.retain(acl);
       store.columns.set(row, Field.acl, acl);

@@ -1,5 +1,7 @@
+import { isLockName } from '@grove/lock-rules';
 import { CauseMessage, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
+import { readUtf8 } from '../memory/utf8';
 import { Field, RowKind } from '../memory/znode-columns';
 import { SubtreeFlag } from '../policy/grants';
 import type { Session } from '../state/session-table';
@@ -9,6 +11,8 @@ import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
+
+const SLASH = 0x2f;
 
 /** Implements delete for a single znode or an entire subtree. */
 export class ZnodeDeletion {
@@ -64,6 +68,10 @@ export class ZnodeDeletion {
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
       this.access.policyZnode.set(0, null);
     }
+    if (operation.subtree) {
+      const code = this.checkSubtree(row, operation, session);
+      if (code !== ErrorCode.OK) return code;
+    }
     if (columns.get(row, Field.childCount) > 0) {
       return operation.subtree ? this.deleteSubtree(row) : ErrorCode.NOTEMPTY;
     }
@@ -99,20 +107,11 @@ export class ZnodeDeletion {
     return row === 0 ? ErrorCode.NONODE : ErrorCode.OK;
   }
 
-  /** Deletes a subtree from the leaves up, like a series of single deletes. Nothing is deleted unless all checks pass. */
+  /** Deletes a subtree from the leaves up, like a series of single deletes. */
   private deleteSubtree(root: number): number {
     const { commands } = this;
     const { columns } = this.store;
     const count = columns.get(root, Field.descendants) + 1;
-    if (this.deletedBySubtrees + count > SUBTREE_DELETIONS_MAX) {
-      return commands.badArguments(
-        `${count} znodes would be deleted, but the limit per request is ${SUBTREE_DELETIONS_MAX}`,
-        'delete the subtree in parts, as `grove rm -r` does',
-      );
-    }
-    if (!this.allowsAllBelow(root)) {
-      return ErrorCode.NOAUTH;
-    }
     let row = root;
     for (;;) {
       const child = columns.get(row, Field.firstChild);
@@ -133,26 +132,44 @@ export class ZnodeDeletion {
     return ErrorCode.OK;
   }
 
-  /** Checks the DELETE permission on each znode in the subtree, except for leaf znodes. */
-  private allowsAllBelow(root: number): boolean {
+  /**
+   * Checks the size of a subtree, the DELETE permission on each znode that has children, and then the locks (P12). A lock node is protected
+   * even as the root, because clients delete a large subtree child by child.
+   */
+  private checkSubtree(root: number, { breakLocks }: Operation, session: Session | null): number {
+    const { commands } = this;
     const { columns } = this.store;
-    let row = root;
-    for (;;) {
+    const count = columns.get(root, Field.descendants) + 1;
+    if (count > 1 && this.deletedBySubtrees + count > SUBTREE_DELETIONS_MAX) {
+      return commands.badArguments(
+        `${count} znodes would be deleted, but the limit per request is ${SUBTREE_DELETIONS_MAX}`,
+        'delete the subtree in parts, as `grove rm -r` does',
+      );
+    }
+    const protectsLocks = !breakLocks && commands.featureLevel >= Feature.protectedLocks;
+    let hasLock = false;
+    for (let row = root; ;) {
       const child = columns.get(row, Field.firstChild);
       if (child !== 0) {
-        if (!this.access.allows(row, Permission.delete)) {
-          return false;
-        }
+        if (!this.access.allows(row, Permission.delete)) return ErrorCode.NOAUTH;
         row = child;
         continue;
       }
+      hasLock ||= protectsLocks && this.isForeignLockNode(row, session);
       while (row !== root && columns.get(row, Field.nextSibling) === 0) {
         row = columns.get(row, Field.parent);
       }
-      if (row === root) {
-        return true;
-      }
+      if (row === root) break;
       row = columns.get(row, Field.nextSibling);
     }
+    if (hasLock) commands.reason = CauseMessage.LIVE_LOCK;
+    return hasLock ? ErrorCode.NOTEMPTY : ErrorCode.OK;
+  }
+
+  /** Waiters count too, because they are the next holders. */
+  private isForeignLockNode(row: number, session: Session | null): boolean {
+    if (this.store.columns.get(row, Field.kind) !== RowKind.ephemeral || this.store.ownerOf(row) === session) return false;
+    const path = this.store.pathOf(row);
+    return isLockName(readUtf8(path, path.lastIndexOf(SLASH) + 1, path.length));
   }
 }

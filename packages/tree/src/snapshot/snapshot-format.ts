@@ -19,7 +19,7 @@ import { readUtf8 } from '../memory/utf8';
  *   zxid that enabled the striped hash.
  * - `unstoredMessages`: has the same records. Older versions must reject the snapshot, because they would go on to store error messages.
  * - `largeResponses`: adds the records of large responses, which have the fields of a request ID.
- * - `implicitContainers`: a container may be marked as implicit.
+ * - `implicitContainers`: the owner field of a container may be `IMPLICIT_CONTAINER`.
  */
 export const SnapshotFormat = {
   first: 3,
@@ -37,7 +37,7 @@ export const NO_DATA_FLAG = 0x80;
 
 /** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
-  if (featureLevel >= Feature.implicitContainers) return SnapshotFormat.implicitContainers;
+  if (featureLevel >= Feature.recipeZnodes) return SnapshotFormat.implicitContainers;
   if (featureLevel >= Feature.minimumRetention) return SnapshotFormat.largeResponses;
   if (featureLevel >= Feature.unstoredMessages) return SnapshotFormat.unstoredMessages;
   if (featureLevel >= Feature.forgottenRequestIds) return SnapshotFormat.forgottenRequestIds;

@@ -17,12 +17,13 @@ interface Step {
    */
   version: number;
   zxid: number;
-  /** This field and the following fields hold the changed znode's previous mtime and data, to be restored on rollback. */
+  /** This field and the following fields hold the changed znode's previous mtime, data and kind, to be restored on rollback. */
   mtimeMs: number;
   dataRef: number;
   dataLength: number;
   dataLow: number;
   dataHigh: number;
+  wasImplicit: boolean;
 }
 
 /**
@@ -72,6 +73,7 @@ export class UndoLog {
     step.dataLength = columns.get(row, Field.dataLength);
     step.dataLow = columns.get(row, Field.dataLow);
     step.dataHigh = columns.get(row, Field.dataHigh);
+    step.wasImplicit = this.store.isImplicitContainer(row);
   }
 
   commit(zxid: number, history: ChangeHistory): void {
@@ -124,6 +126,7 @@ export class UndoLog {
         columns.set(row, Field.dataLength, step.dataLength);
         columns.set(row, Field.dataLow, step.dataLow);
         columns.set(row, Field.dataHigh, step.dataHigh);
+        if (step.wasImplicit && step.change !== REWRITTEN) this.store.restoreImplicitContainer(row);
         this.store.dataChanged(row, moreBytes);
         this.store.endChange(row);
         continue;
@@ -151,7 +154,20 @@ export class UndoLog {
   private next(change: number, row: number, ordinal: number): Step {
     let step = this.steps[this.count];
     if (step === undefined) {
-      step = { change, row, part: 0, ordinal, version: 0, zxid: 0, mtimeMs: 0, dataRef: 0, dataLength: 0, dataLow: 0, dataHigh: 0 };
+      step = {
+        change,
+        row,
+        part: 0,
+        ordinal,
+        version: 0,
+        zxid: 0,
+        mtimeMs: 0,
+        dataRef: 0,
+        dataLength: 0,
+        dataLow: 0,
+        dataHigh: 0,
+        wasImplicit: false,
+      };
       this.steps.push(step);
     }
     step.change = change;

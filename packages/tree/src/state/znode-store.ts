@@ -2,7 +2,7 @@ import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
 import type { RowCache } from '../memory/row-cache';
-import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
+import { Field, HASHED_START, IMPLICIT_CONTAINER, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
 import { ItemSeed } from './digest';
@@ -260,6 +260,26 @@ export class ZnodeStore {
     }
     this.endChange(row);
     this.znodeCount += 1;
+  }
+
+  isImplicitContainer(row: number): boolean {
+    const { columns } = this;
+    return columns.get(row, Field.kind) === RowKind.container && columns.getNumber(row, NumberField.owner) === IMPLICIT_CONTAINER;
+  }
+
+  /** Makes an implicit container persistent. Call it for every write to a znode's data, ACL or quota, before `endChange`. */
+  keepImplicitContainer(row: number): void {
+    if (!this.isImplicitContainer(row)) return;
+    this.reapable.unlink(row);
+    this.columns.set(row, Field.kind, RowKind.persistent);
+    this.columns.setNumber(row, NumberField.owner, 0);
+  }
+
+  /** Reverses `keepImplicitContainer`. */
+  restoreImplicitContainer(row: number): void {
+    this.columns.set(row, Field.kind, RowKind.container);
+    this.columns.setNumber(row, NumberField.owner, IMPLICIT_CONTAINER);
+    this.reapable.link(row);
   }
 
   /** Returns the ID of the parent's ACL, or 0 for the root. */

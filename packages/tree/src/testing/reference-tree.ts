@@ -1,3 +1,4 @@
+import { isLockName } from '@grove/lock-rules';
 import { ErrorCode, MZXID_ABSENT, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
 import type { DeleteOperation, GetSubtreeOperation, PutOperation, ReadPartSuccess, SubtreeNode } from '@grove/wire';
@@ -13,7 +14,9 @@ import type { ReferenceAcl, ReferenceCaller } from './reference-access';
  */
 
 interface Znode {
-  readonly kind: NodeKind;
+  kind: NodeKind;
+  /** True if a recipe has created this znode as a container. */
+  isImplicit?: boolean;
   readonly ttlMs: number;
   data: string;
   /** True for null data, in which case `data` is empty. */
@@ -462,7 +465,10 @@ export class ReferenceTree {
     }
   }
 
-  private put({ path, data, acl = [], parents = false, expectedMzxid }: PutOperation, sessionId: number): ReferenceAnswer {
+  private put(
+    { path, data, acl = [], parents = false, expectedMzxid, forRecipe = false }: PutOperation,
+    sessionId: number,
+  ): ReferenceAnswer {
     if (this.featureLevel < Feature.put) return this.refuse(ErrorCode.UNIMPLEMENTED);
     if (!isValid(path) || (expectedMzxid ?? 0) < MZXID_ABSENT) return this.refuse(ErrorCode.BADARGUMENTS);
     if (data.length > this.maxDataBytes) return this.refuse(ErrorCode.DATATOOLARGE);
@@ -470,7 +476,10 @@ export class ReferenceTree {
     const znode = this.znodes.get(path);
     const created = expectedMzxid === MZXID_ABSENT || (expectedMzxid === undefined && znode === undefined);
     if (created) {
-      const { code } = this.create({ type: 'create', path, data, acl, parents, kind: 'persistent', sequential: false }, sessionId);
+      const { code } = this.create(
+        { type: 'create', path, data, acl, parents, forRecipe, kind: 'persistent', sequential: false },
+        sessionId,
+      );
       if (code !== 0) return this.refuse(code === ErrorCode.NODEEXISTS ? ErrorCode.BADVERSION : code);
     } else {
       if (znode === undefined) return this.refuse(ErrorCode.BADVERSION);
@@ -565,6 +574,7 @@ export class ReferenceTree {
     }
     znode.acl = acl;
     znode.aversion += 1;
+    if (znode.isImplicit === true) znode.kind = 'persistent';
     this.note('aclChanged', path, znode);
     return { zxid: this.zxid, code: 0, result: { type: 'setAcl', stat: this.statOf(path) } };
   }
@@ -618,6 +628,11 @@ export class ReferenceTree {
       const acl = this.znodes.get(QUOTAS)?.acl ?? OPEN_ACL;
       for (const above of missing) this.make(above, 'persistent', 0, '', 0, acl);
       this.make(limitsPath, 'persistent', 0, text, 0, acl);
+    }
+    const root = this.znodes.get(path);
+    if (root?.isImplicit === true && root.kind === 'container') {
+      Object.assign(root, { kind: 'persistent', aversion: 1 });
+      this.note('aclChanged', path, root);
     }
     if (!this.znodes.has(`${top}${STATS}`)) {
       this.make(`${top}${STATS}`, 'persistent', 0, this.useText(path), 0, this.znodes.get(QUOTAS)?.acl ?? OPEN_ACL);
@@ -728,7 +743,7 @@ export class ReferenceTree {
         return failed(znode === undefined ? 0 : ErrorCode.NODEEXISTS);
       }
       case 'delete':
-        return this.delete(part);
+        return this.delete(part, sessionId);
       case 'setData': {
         const dataFault = this.dataFault(part);
         if (dataFault !== 0) return failed(dataFault);
@@ -762,6 +777,7 @@ export class ReferenceTree {
     znode.data = data;
     znode.noData = noData;
     znode.version += 1;
+    if (znode.isImplicit === true) znode.kind = 'persistent';
     znode.mzxid = this.zxid;
     znode.mtimeMs = this.timeMs + this.clockOffsetMs;
     znode.modifiedMs = this.timeMs;
@@ -777,7 +793,10 @@ export class ReferenceTree {
     return { missing, ancestor };
   }
 
-  private delete({ path, version, subtree = false, expectedMzxid }: DeleteOperation): MultiPartResult {
+  private delete(
+    { path, version, subtree = false, breakLocks = false, expectedMzxid }: DeleteOperation,
+    sessionId: number,
+  ): MultiPartResult {
     const failed = (code: number): MultiPartResult => ({ code, result: null });
     const mzxid = this.featureLevel >= Feature.expectedMzxid ? expectedMzxid : undefined;
     if (RESERVED.includes(path) || (mzxid ?? 0) < 0) return failed(ErrorCode.BADARGUMENTS);
@@ -789,13 +808,18 @@ export class ReferenceTree {
     if (!isVersion(version, znode)) return failed(ErrorCode.BADVERSION);
     const mzxidFault = this.mzxidFault(path, mzxid);
     if (mzxidFault !== 0) return failed(mzxidFault);
-    if (znode.children.size === 0) {
+    const isForeignLock = (each: string): boolean =>
+      ![0, sessionId].includes(this.znodes.get(each)?.owner ?? 0) && isLockName(nameOf(each));
+    const protectsLocks = subtree && !breakLocks && this.featureLevel >= Feature.protectedLocks;
+    const hasLock = protectsLocks && [path, ...this.descendants(path)].some(isForeignLock);
+    if (znode.children.size === 0 && !hasLock) {
       this.remove(path);
       return { code: 0, result: { type: 'delete', deleted: 1 } };
     }
     if (!subtree) return failed(ErrorCode.NOTEMPTY);
     const withChildren = [path, ...this.descendants(path)].filter((each) => (this.znodes.get(each)?.children.size ?? 0) > 0);
     if (!withChildren.every((each) => this.allows(each, RIGHT.delete))) return failed(ErrorCode.NOAUTH);
+    if (hasLock) return failed(ErrorCode.NOTEMPTY);
     this.counts.subtreesDeleted += 1;
     return { code: 0, result: { type: 'delete', deleted: this.removeAll(path) } };
   }
@@ -822,9 +846,14 @@ export class ReferenceTree {
     if (!this.isWithinQuota([...missing, path], part.data.length)) return failed(ErrorCode.QUOTAEXCEEDED);
     const quotaPath = isLimits(path) ? quotaPathOf(path) : null;
     if (missing.some(isLimits) || (quotaPath !== null && !this.mayBeQuota(quotaPath))) return failed(ErrorCode.BADARGUMENTS);
-    for (const above of missing) this.make(above, 'persistent', 0, '', 0, acl);
+    const isForRecipe = part.forRecipe === true && this.featureLevel >= Feature.recipeZnodes;
+    const inherits = isForRecipe && (part.acl ?? []).length === 0 && !RESERVED.slice(1).includes(ancestor);
+    const given = inherits ? (this.znodes.get(ancestor)?.acl ?? acl) : acl;
+    const isImplicit = isForRecipe && part.kind === 'container';
+    for (const above of missing) this.make(above, isImplicit ? 'container' : 'persistent', 0, '', 0, given);
     const owner = part.kind === 'ephemeral' ? sessionId : 0;
-    this.make(path, part.kind, ttlMs, latin1Of(part.data), owner, acl, this.requestsNoData(part));
+    this.make(path, part.kind, ttlMs, latin1Of(part.data), owner, given, this.requestsNoData(part));
+    for (const each of isImplicit ? [...missing, path] : []) Object.assign(this.znodes.get(each) ?? {}, { isImplicit });
     return { code: 0, result: { type: 'create', path, stat: this.statOf(path) } };
   }
 

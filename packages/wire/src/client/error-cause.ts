@@ -18,6 +18,7 @@ export const CauseMessage = {
   RESPONSE_DROPPED,
   INVALID_PATH: 'invalid path',
   RESERVED_ZNODE: 'a reserved znode cannot be deleted',
+  LIVE_LOCK: 'the subtree contains a live lock node of another session',
   SESSION_REQUIRED: 'an ephemeral znode needs a session',
   EPHEMERAL_ANCESTOR: 'cannot create the znode: one of its ancestors is ephemeral',
   TOO_MANY_ACLS: 'too many different access control lists for one operation',

@@ -29,6 +29,8 @@ export interface CreateOperation {
   readonly parents?: boolean;
   /** If true, the znode stores null data, which is distinct from empty data. `data` must then be empty. */
   readonly noData?: boolean;
+  /** @internal See `CreateRequest.for_recipe`. */
+  readonly forRecipe?: boolean;
 }
 
 export interface DeleteOperation {
@@ -38,6 +40,8 @@ export interface DeleteOperation {
   readonly version: number | null;
   /** If true, all descendants of the znode are also deleted. */
   readonly subtree?: boolean;
+  /** If true, a subtree is deleted even if it contains lock nodes of other sessions. */
+  readonly breakLocks?: boolean;
   /** The `mzxid` that the znode must have. Requires READ on the znode. */
   readonly expectedMzxid?: number;
 }
@@ -165,6 +169,7 @@ function writeCreate(writer: ByteWriter, operation: CreateOperation & RestoreFie
   writer.booleanField(7, operation.parents ?? false);
   writer.booleanField(8, operation.noData ?? false);
   if (operation.nextSequence !== undefined) writer.integerField(9, operation.nextSequence);
+  writer.booleanField(10, operation.forRecipe ?? false);
 }
 
 function writePart(writer: ByteWriter, field: number, part: MultiPart & RestoreFields): void {
@@ -180,6 +185,7 @@ function writePart(writer: ByteWriter, field: number, part: MultiPart & RestoreF
       if (part.expectedMzxid !== undefined) writer.presentIntegerField(4, part.expectedMzxid);
       if (part.expectedAversion !== undefined) writer.presentIntegerField(5, part.expectedAversion);
       writer.booleanField(6, part.asOwner ?? false);
+      writer.booleanField(7, part.breakLocks ?? false);
       break;
     case 'setData':
       writer.stringField(1, part.path);

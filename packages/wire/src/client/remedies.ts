@@ -6,12 +6,14 @@ const PATH_RULE =
   'a path must be absolute, and must not contain empty, "." or ".." segments, control or private use characters, or characters from U+FFF0 up';
 
 /**
- * Remedies for the refusals whose own text cannot be changed, because replaying an old log must reproduce it. A replica appends the
+ * Remedies for the refusals whose own text is short, or cannot be changed because replaying an old log must reproduce it. A replica appends the
  * remedy to the response that it sends. Every other refusal states its remedy where it is raised.
  */
 const REMEDIES: Partial<Record<ErrorCause, string>> = {
   INVALID_PATH: PATH_RULE,
   RESERVED_ZNODE: 'the root and /zookeeper belong to the cluster, so delete only the other znodes',
+  LIVE_LOCK:
+    'find it with `grove ephemerals`, and stop its client; break_locks (`grove rm --break-locks`) can leave the lock with two holders',
   SESSION_REQUIRED: 'open a session, or create a persistent znode',
   EPHEMERAL_ANCESTOR: 'choose another path',
   TOO_MANY_ACLS: 'apply the operation to fewer znodes at a time',
@@ -37,6 +39,8 @@ const BARE_REFUSALS: readonly (readonly [code: number, field: number, message: s
   [ErrorCode.NOAUTH, OperationField.removeQuota, 'removing a quota requires the DELETE permission on /zookeeper/quota'],
 ];
 
+const CODES_WITH_CAUSES: readonly number[] = [ErrorCode.BADARGUMENTS, ErrorCode.INVALIDACL, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.NOTEMPTY];
+
 /** Each cause, by its message without and with the remedy. */
 const causes = new Map<string, { readonly cause: ErrorCause; readonly message: string }>();
 for (const [cause, bare] of Object.entries(CauseMessage) as [ErrorCause, string][]) {
@@ -51,8 +55,7 @@ export function causeOf(message: string): ErrorCause | undefined {
 
 /** Returns false if a failure of the tree has neither a remedy nor a named cause, so that common failures need not be decoded. */
 export function mayHaveRemedy(code: number, field: number): boolean {
-  const hasCauses = code === ErrorCode.BADARGUMENTS || code === ErrorCode.INVALIDACL || code === ErrorCode.OUTCOMEUNKNOWN;
-  return hasCauses || withRemedy(code, '', field) !== '';
+  return CODES_WITH_CAUSES.includes(code) || withRemedy(code, '', field) !== '';
 }
 
 /** Returns the message of a refusal, followed by the remedy for its cause. `field` is the operation's field number. Idempotent. */

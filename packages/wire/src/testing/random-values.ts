@@ -53,6 +53,7 @@ export function randomValues(seed: number) {
     ...some({ ttlMs: pick([1, -1, 2 ** 40 - 1], 1) }),
     ...some({ acl: [acl(), acl()] }),
     ...some({ parents: true }),
+    ...some({ forRecipe: true }),
     ...noData(),
   });
   const remove = () => ({
@@ -60,6 +61,7 @@ export function randomValues(seed: number) {
     path: path(),
     version: version(),
     ...some({ subtree: true }),
+    ...some({ breakLocks: true }),
     ...some({ expectedMzxid: id() }),
   });
   const reads = (): ReadPart[] => [

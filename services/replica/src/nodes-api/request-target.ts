@@ -50,9 +50,9 @@ export function parsePutTarget(target: string): string {
 }
 
 /** @throws HttpError if the target is invalid */
-export function parseDeleteTarget(target: string): { readonly path: string; readonly isRecursive: boolean } {
-  const [path, query] = split(target, ['recursive']);
-  return { path: decodePath(path), isRecursive: flagOf(query, 'recursive') };
+export function parseDeleteTarget(target: string): { readonly path: string; readonly isRecursive: boolean; readonly breakLocks: boolean } {
+  const [path, query] = split(target, ['recursive', 'break_locks']);
+  return { path: decodePath(path), isRecursive: flagOf(query, 'recursive'), breakLocks: flagOf(query, 'break_locks') };
 }
 
 function split(target: string, known: readonly string[]): [encodedPath: string, query: Query] {

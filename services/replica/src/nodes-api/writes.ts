@@ -39,12 +39,12 @@ export async function put(methods: MethodCaller, headers: Headers, data: Buffer,
 
 /** Serves DELETE. */
 export async function remove(methods: MethodCaller, headers: Headers): Promise<Reply> {
-  const { path, isRecursive } = parseDeleteTarget(headers.get(':path') ?? '');
+  const { path, isRecursive, breakLocks } = parseDeleteTarget(headers.get(':path') ?? '');
   const { zxid } = await conditional(methods, headers, path, (condition, options) => {
     if (condition === MZXID_ABSENT)
       throw refusal(412, 'BADVERSION', 'the precondition holds only for a missing znode; send the current ETag in if-match');
     const expected = typeof condition === 'number' && { expectedMzxid: condition };
-    return methods.call<'delete'>({ type: 'delete', path, version: null, subtree: isRecursive, ...expected }, options);
+    return methods.call<'delete'>({ type: 'delete', path, version: null, subtree: isRecursive, breakLocks, ...expected }, options);
   });
   return { status: 204, headers: { 'grove-zxid': String(zxid) } };
 }

@@ -223,7 +223,7 @@ class CallOptions(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: _Optional[bool] = ..., zxid_before_first_attempt: _Optional[int] = ..., lock_session_id: _Optional[int] = ...) -> None: ...
 
 class CreateRequest(_message.Message):
-    __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "next_sequence", "call")
+    __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "next_sequence", "for_recipe", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
@@ -233,6 +233,7 @@ class CreateRequest(_message.Message):
     PARENTS_FIELD_NUMBER: _ClassVar[int]
     NO_DATA_FIELD_NUMBER: _ClassVar[int]
     NEXT_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    FOR_RECIPE_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
@@ -243,8 +244,9 @@ class CreateRequest(_message.Message):
     parents: bool
     no_data: bool
     next_sequence: int
+    for_recipe: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: _Optional[bool] = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., no_data: _Optional[bool] = ..., next_sequence: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: _Optional[bool] = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., no_data: _Optional[bool] = ..., next_sequence: _Optional[int] = ..., for_recipe: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class CreateResponse(_message.Message):
     __slots__ = ("path", "stat", "zxid")
@@ -257,13 +259,14 @@ class CreateResponse(_message.Message):
     def __init__(self, path: _Optional[str] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class DeleteRequest(_message.Message):
-    __slots__ = ("path", "version", "subtree", "expected_mzxid", "expected_aversion", "as_owner", "call")
+    __slots__ = ("path", "version", "subtree", "expected_mzxid", "expected_aversion", "as_owner", "break_locks", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     SUBTREE_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_MZXID_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_AVERSION_FIELD_NUMBER: _ClassVar[int]
     AS_OWNER_FIELD_NUMBER: _ClassVar[int]
+    BREAK_LOCKS_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
@@ -271,8 +274,9 @@ class DeleteRequest(_message.Message):
     expected_mzxid: int
     expected_aversion: int
     as_owner: bool
+    break_locks: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., as_owner: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., as_owner: _Optional[bool] = ..., break_locks: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class DeleteResponse(_message.Message):
     __slots__ = ("deleted", "zxid")
@@ -345,20 +349,22 @@ class SetDataResponse(_message.Message):
     def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class PutRequest(_message.Message):
-    __slots__ = ("path", "data", "acl", "parents", "expected_mzxid", "call")
+    __slots__ = ("path", "data", "acl", "parents", "expected_mzxid", "for_recipe", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     ACL_FIELD_NUMBER: _ClassVar[int]
     PARENTS_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_MZXID_FIELD_NUMBER: _ClassVar[int]
+    FOR_RECIPE_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
     acl: _containers.RepeatedCompositeFieldContainer[Acl]
     parents: bool
     expected_mzxid: int
+    for_recipe: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: _Optional[bool] = ..., expected_mzxid: _Optional[int] = ..., for_recipe: _Optional[bool] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class PutResponse(_message.Message):
     __slots__ = ("stat", "created", "zxid")
