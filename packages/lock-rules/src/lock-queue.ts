@@ -14,6 +14,8 @@ export class LockQueue {
   /** For each node, the number of earlier nodes of each kind. */
   private readonly earlierCounts: readonly Readonly<Record<LockKind, number>>[];
   private readonly firstLatchIndex: number;
+  /** For each number of permits in the queue, and each index: how many earlier semaphore nodes have at least that number. */
+  private tolerantCounts: ReadonlyMap<number, readonly number[]> | undefined;
 
   /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
   constructor(names: readonly string[]) {
@@ -60,9 +62,23 @@ export class LockQueue {
   ahead(index: number, deletedCount = 0): number {
     const [node, earlier, deleted] = [this.nodes[index], this.earlierCounts[index], this.earlierCounts[deletedCount]];
     if (node === undefined || earlier === undefined || deleted === undefined) throw new RangeError(`no lock node at index ${index}`);
-    let count = node.kind === 'semaphore' ? Math.max(0, earlier.semaphore - deleted.semaphore - node.permits + 1) : 0;
+    let count = node.kind === 'semaphore' ? earlier.semaphore - deleted.semaphore - this.companyMax(node, deletedCount, index) : 0;
     for (const other of CONFLICTS[node.kind]) count += earlier[other] - deleted[other];
     return count;
+  }
+
+  /** Returns how many of the semaphore nodes in [start, end) can hold permits beside `node`, without exceeding the number of any of them. */
+  private companyMax(node: LockNode, start: number, end: number): number {
+    this.tolerantCounts ??= new Map(
+      [...new Set(this.nodes.map(({ permits }) => permits))].map((least) => {
+        let count = 0;
+        return [least, [0, ...this.nodes.map(({ kind, permits }) => (count += Number(kind === 'semaphore' && permits >= least)))]];
+      }),
+    );
+    let most = 0;
+    for (const [least, counts] of this.tolerantCounts)
+      most = Math.max(most, Math.min(least - 1, node.permits - 1, (counts[end] ?? 0) - (counts[start] ?? 0)));
+    return most;
   }
 
   /**
@@ -88,8 +104,8 @@ export function conflicts(kind: LockKind, earlier: LockKind): boolean {
 }
 
 /**
- * For each kind of lock node, the kinds that it conflicts with. In addition, semaphore nodes limit each other through the number of
- * permits.
+ * For each kind of lock node, the kinds that it conflicts with. In addition, semaphore nodes limit each other through the smallest
+ * of their numbers of permits.
  */
 const CONFLICTS: Readonly<Record<LockKind, readonly LockKind[]>> = {
   exclusive: ['exclusive', 'read', 'write', 'semaphore'],

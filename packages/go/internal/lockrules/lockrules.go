@@ -132,19 +132,24 @@ func PositionOf(children []string, name string) (p Position, ok bool) {
 	if needsLeases, needsMutex := ForeignSemaphoreClues(children); queue[index].Kind == Semaphore && (needsLeases || needsMutex) {
 		p.Refusal = "the path is in use by a semaphore of Curator or kazoo, which does not count Grove's permits; use another path"
 	}
+	var numbers []int64
 	for _, earlier := range queue[:index] {
 		if slices.Contains(conflicts[own.Kind], earlier.Kind) {
 			p.Ahead, p.Blocker = p.Ahead+1, earlier.Name
 		} else if earlier.Kind == Semaphore {
-			p.Rivals = append(p.Rivals, earlier.Name)
+			p.Rivals, numbers = append(p.Rivals, earlier.Name), append(numbers, min(earlier.Permits, own.Permits))
 		}
 		// The latches behind the leading one may in turn wait for this node.
 		if earlier.isLatch {
 			p.Refusal = "the path is in use by Curator's LeaderLatch; use another path, or Curator's LeaderSelector, which can share a path with Grove"
 		}
 	}
-	surplus := int64(len(p.Rivals)) - own.Permits
-	p.Ahead, p.Rivals = p.Ahead+int(max(surplus+1, 0)), p.Rivals[max(surplus, 0):]
+	// The nodes with the smallest numbers must leave, until the others and this node exceed none of theirs.
+	slices.Sort(numbers)
+	for ; len(numbers) > 0 && numbers[0] <= int64(len(numbers)); numbers = numbers[1:] {
+		p.Ahead++
+	}
+	p.Rivals = p.Rivals[max(int64(len(p.Rivals))-own.Permits, 0):]
 	return p, true
 }
 

@@ -93,7 +93,10 @@ class Position:
         earlier = [other for other in others if _sequence_distance(other.sequence, node.sequence) < 0]
         conflicts = [other for other in earlier if other.kind in _CONFLICTS[node.kind]]
         permits = [other for other in earlier if other.kind == node.kind == "semaphore"]
-        self.ahead = len(conflicts) + (max(0, len(permits) - node.permits + 1) if node.kind == "semaphore" else 0)
+        # The nodes that can hold permits beside this one, without exceeding the number of any of them.
+        numbers = sorted((min(other.permits, node.permits) for other in permits), reverse=True)
+        company = sum(number >= holders for holders, number in enumerate(numbers, 2))
+        self.ahead = len(conflicts) + len(permits) - company
         """The number of nodes that must be deleted before this one holds the lock."""
         blockers = conflicts + permits if node.permits == 1 else conflicts
         self.blocker = max(blockers, key=lambda other: _sequence_distance(other.sequence, node.sequence), default=None)

@@ -48,7 +48,7 @@ option, it may take --wait, but at least 10 seconds.
 Examples:
   grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: only one machine runs the job
   grove lock /locks/migration -- npm run migrate         run migrations on one instance at a time
-  grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; all must pass the same --permits
+  grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; if the numbers differ, the smallest applies
   grove lock /locks/report --naming kazoo -- ./report.sh
                                                          share the lock with programs that use kazoo's Lock
 
