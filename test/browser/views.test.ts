@@ -236,16 +236,34 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
     minutes,
   );
 
+  test(
+    'P12 deletes a subtree with a running election only by force, and leaves the leader alone until then',
+    async () => {
+      await using candidate = await connectRecipes({ endpoints: cluster.endpoints() });
+      const hold = await candidate.lock('/running/election');
+      await goTo('#/tree/running');
+      await page.getByRole('main').getByRole('button', { name: 'Delete', exact: true }).click();
+      await dialog().getByText('These live lock nodes prevent the deletion').waitFor();
+      const confirm = dialog().getByRole('button', { name: 'Delete 3 znodes' });
+      expect([await confirm.isDisabled(), hold.isHeld]).toEqual([true, true]);
+      await dialog().getByLabel('Force').check();
+      await confirm.click();
+      await dialog().waitFor({ state: 'detached' });
+      expect(await candidate.client.exists('/running', { consistency: 'linearizable' })).toBeNull();
+    },
+    minutes,
+  );
+
   test.each([
-    ['releases a lock', '#/locks/waited/', 'Release', 'Release lock'],
-    ['deletes a lock', '#/tree/waited/', 'Delete', 'Delete 2 znodes'],
+    ['releases a lock', (path: string) => `#/locks${path.slice(0, path.lastIndexOf('/'))}`, 'Release', 'Release lock'],
+    ['deletes a lock node', (path: string) => `#/tree${path}`, 'Delete', 'Delete'],
   ])(
     'P12 %s only after its validity has ended',
     async (_, view, opens, confirms) => {
       await using holder = await connectRecipes({ endpoints: cluster.endpoints(), sessionTimeoutMs: 4_000 });
       const hold = await holder.lock(`/waited/${opens}`);
       const exists = async (): Promise<boolean> => (await clientAt(0).client.exists(hold.znode, { consistency: 'linearizable' })) !== null;
-      await goTo(view + opens);
+      await goTo(view(hold.znode));
       await page.getByRole('main').getByRole('button', { name: opens, exact: true }).click();
       await dialog().getByRole('button', { name: confirms }).click();
       await dialog().getByText('until no lock is valid').waitFor();

@@ -46,5 +46,5 @@ test('grove ephemerals fails if its root is missing, and neither it nor rm passe
   const partial = { ...failure('NOAUTH: the list is incomplete'), code: 1, out: `${client.sessionId}  /locked/visible\n` };
   expect(await grove(cluster.endpoints(), 'ephemerals', '/locked')).toMatchObject(partial);
   expect(await grove(cluster.endpoints(), 'rm', path)).toMatchObject(failure('may be a live lock node'));
-  expect(await grove(cluster.endpoints(), 'rm', '-r', '/locked')).toMatchObject(failure('may be a live lock node'));
+  expect(await grove(cluster.endpoints(), 'rm', '-r', '/locked')).toMatchObject(failure('contains a live lock node'));
 });

@@ -1,4 +1,4 @@
-import { connect, terminateSession } from '@grove/client';
+import { connect } from '@grove/client';
 import { connectRecipes } from '@grove/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
@@ -38,25 +38,6 @@ test.each<[string, (target: { id: string; path: string; znode: string }) => stri
   const { overlaps, waitedMs } = await next;
   expect(overlaps).toBe(false);
   expect(waitedMs).toBeGreaterThan(sessionTimeoutMs / 2);
-});
-
-test('P12 `grove rm -r` deletes nothing until the sessions of the holder and the waiter have ended', async () => {
-  await using admin = await connect({ endpoints: cluster.endpoints() });
-  await admin.create('/tree/data', '', { parents: true });
-  await admin.create('/first', '');
-  await using one = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
-  await using other = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs });
-  for (const client of [one, other]) await client.create('/tree/lock/lock-', '', { parents: true, ephemeral: true, sequential: true });
-  const ids = [one.sessionId, other.sessionId];
-  expect(await grove(cluster.endpoints(), 'rm', '-r', '/first', '/tree')).toMatchObject({
-    code: 1,
-    err: expect.stringMatching(/live lock node.*--break-locks/) as unknown,
-  });
-  expect(await admin.exists('/first')).not.toBeNull();
-  expect(await operate('rm', '-r', '/first', '/tree')).toMatchObject({ code: 0, err: expect.stringContaining('2 sessions') as unknown });
-  expect(await admin.exists('/tree')).toBeNull();
-  for (const id of ids)
-    await expect(terminateSession(cluster.endpoint(1), id, { auth: superuser.auth })).rejects.toMatchObject({ name: 'SESSIONEXPIRED' });
 });
 
 test('TerminateSession responds after the session has ended', async () => {

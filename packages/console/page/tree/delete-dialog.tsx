@@ -8,7 +8,7 @@ import { go } from '../route';
 import { closeSessions, type Closing } from '../sessions/close-sessions';
 import { useClosing } from '../sessions/use-closing';
 import { PathText, UserText } from '../user-text';
-import { changedPaths, deleteListed, listSubtree, lockOwnersIn, type Listing } from './delete-subtree';
+import { changedPaths, deleteListed, listSubtree, lockNodesIn, type Listing } from './delete-subtree';
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';
 import { Notices } from './transfer/task-dialog';
@@ -24,8 +24,8 @@ interface DeletePreview {
   /** Number of descendants. */
   readonly count: number;
   readonly names: readonly string[];
-  /** The sessions that own live lock nodes in the subtree. */
-  readonly owners: readonly number[];
+  /** The live lock nodes in the subtree. */
+  readonly locks: readonly string[];
 }
 
 /** Confirmation dialog for deleting a znode and its descendants. */
@@ -57,7 +57,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   /** Deletes the subtree, unless it has something that `confirmed` did not show. Returns true if the subtree is gone. */
   const deleteConfirmed = async (confirmed: DeletePreview, signal: AbortSignal): Promise<boolean> => {
     let conflict = null as { readonly error: CallError; readonly size: number } | null;
-    for (let hasClosedSessions = false; ;) {
+    for (;;) {
       const now = await readPreview(path, signal).catch((failure: unknown) => {
         if (failure instanceof CallError && failure.reason === 'NONODE') return null;
         throw failure;
@@ -70,16 +70,15 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
         setChanged(paths);
         return false;
       }
-      if (!closing.force && now.owners.length > 0 && !hasClosedSessions) {
+      if (!closing.force && now.locks.includes(path)) {
         setWaiting(true);
-        await closeOwners(now.owners, closing).finally(() => setWaiting(false));
-        hasClosedSessions = true;
-        continue;
+        await closeOwner(Number(now.stat.ownerSessionId), closing).finally(() => setWaiting(false));
+        return true;
       }
       // Only deletions by other clients let the loop continue, so it ends.
       if (conflict?.size === now.listing.size) throw conflict.error;
       try {
-        await deleteListed(now.listing, signal, (count) => setDeleted((before) => before + count));
+        await deleteListed(now.listing, closing.force, signal, (count) => setDeleted((before) => before + count));
         return true;
       } catch (failure) {
         if (!(failure instanceof CallError && conflicts.includes(failure.reason))) throw failure;
@@ -110,7 +109,8 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setDeleting(false);
   };
 
-  const { stat = {}, count = 0, names = [], owners = [] } = seen ?? {};
+  const { stat = {}, count = 0, names = [], locks = [] } = seen ?? {};
+  const isBlocked = locks.length > 0 && !locks.includes(path) && !closing.force;
   return (
     <Dialog title="Delete znode?" onClose={onClose} isBusy={isDeleting} onStop={stop}>
       <form class="stack" onSubmit={(event) => void remove(event)}>
@@ -133,14 +133,14 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
             {count > names.length && ' and more'}.
           </p>
         )}
-        {owners.length > 0 && !closing.force && (
-          <p class="warning">
-            This deletes live lock nodes, so it first closes{' '}
-            {owners.length === 1 ? 'the session that owns' : `the ${formatCount(owners.length)} sessions that own`} them.
-          </p>
+        {locks.includes(path) && !closing.force && <p class="warning">This is a live lock node, so the session that owns it is closed.</p>}
+        {isBlocked && (
+          <Notices
+            notices={[{ text: 'These live lock nodes prevent the deletion. Stop their clients first', paths: locks, isWarning: true }]}
+          />
         )}
-        {owners.length > 0 && controls}
-        {owners.length === 0 && isEphemeral(stat) && (
+        {locks.length > 0 && controls}
+        {locks.length === 0 && isEphemeral(stat) && (
           <p class="warning">This ephemeral znode belongs to session {stat.ownerSessionId}, which may be using it to hold a lock.</p>
         )}
         <ErrorNote error={error} />
@@ -149,7 +149,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
           <button type="button" autofocus onClick={stop}>
             {isDeleting ? 'Stop' : 'Cancel'}
           </button>
-          <button type="submit" class="danger" disabled={seen === null || isDeleting}>
+          <button type="submit" class="danger" disabled={seen === null || isDeleting || isBlocked}>
             {isDeleting ? `Deleted ${formatCount(deleted)} …` : count > 0 ? `Delete ${formatCount(count + 1)} znodes` : 'Delete'}
           </button>
         </div>
@@ -158,16 +158,16 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   );
 }
 
-/** Closes the sessions that own lock nodes (P12). */
-async function closeOwners(owners: readonly number[], closing: Closing): Promise<void> {
-  const denied = new Error(
-    'Nothing was deleted, because only a superuser can close the sessions that own these lock nodes. Stop their clients, start the console as a superuser, or force the deletion.',
-  );
-  if (owners.includes(0)) throw denied;
+/** Closes the session that owns a lock node (P12). */
+async function closeOwner(owner: number, closing: Closing): Promise<void> {
   try {
-    await closeSessions(owners, closing);
+    await closeSessions([owner], closing);
   } catch (error) {
-    throw error instanceof CallError && error.reason === 'NOAUTH' ? denied : error;
+    if (!(error instanceof CallError && error.reason === 'NOAUTH')) throw error;
+    throw new Error(
+      'Nothing was deleted, because only a superuser can close the session that owns this lock node. Stop its client, start the console as a superuser, or force the deletion.',
+      { cause: error },
+    );
   }
 }
 
@@ -179,5 +179,5 @@ async function readPreview(path: string, signal: AbortSignal): Promise<DeletePre
     callInOrder<ChildrenPage>('GetChildren', { ...request, pageSize: namesShown }, signal),
     listSubtree(path, signal),
   ]);
-  return { stat, listing, count: Number(count), names: [...children].sort(compareNames), owners: lockOwnersIn(listing) };
+  return { stat, listing, count: Number(count), names: [...children].sort(compareNames), locks: lockNodesIn(listing) };
 }

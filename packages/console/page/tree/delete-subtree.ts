@@ -34,10 +34,9 @@ export async function listSubtree(root: string, signal: AbortSignal): Promise<Li
   return listing;
 }
 
-/** Returns the sessions that own live lock nodes. The session of an unreadable lock node is given as 0. */
-export function lockOwnersIn(listing: Listing): number[] {
-  const locks = [...listing].filter(([path, stat]) => isLockName(nameOf(path)) && (stat === null || isEphemeral(stat)));
-  return [...new Set(locks.map(([, stat]) => Number(stat?.ownerSessionId ?? 0)))];
+/** Returns the paths of the readable live lock nodes, for the preview. The server refuses to delete them. */
+export function lockNodesIn(listing: Listing): string[] {
+  return [...listing].filter(([path, stat]) => stat !== null && isEphemeral(stat) && isLockName(nameOf(path))).map(([path]) => path);
 }
 
 /** Returns the paths that were created, or whose data or ACL changed, between two listings. */
@@ -48,9 +47,14 @@ export function changedPaths(before: Listing, after: Listing): string[] {
 
 /**
  * Deletes exactly the listed znodes, in one write if they fit. A write fails with BADVERSION, NOTEMPTY or NONODE if one of its znodes has
- * changed since the listing; earlier writes remain. `signal` never aborts a write in flight, so `onDeleted` reports every deletion.
+ * changed since the listing, or is a live lock node; earlier writes remain. `signal` never aborts a write in flight, so `onDeleted` reports every deletion.
  */
-export async function deleteListed(listing: Listing, signal: AbortSignal, onDeleted: (count: number) => void): Promise<void> {
+export async function deleteListed(
+  listing: Listing,
+  breakLocks: boolean,
+  signal: AbortSignal,
+  onDeleted: (count: number) => void,
+): Promise<void> {
   const { maxMultiParts, maxFrameBytes } = await readLimits(signal);
   const sizeOf = (path: string): number => Math.max(new TextEncoder().encode(path).length + partBytes, maxFrameBytes / maxMultiParts);
   // In reverse order, every znode precedes its parent.
@@ -58,9 +62,9 @@ export async function deleteListed(listing: Listing, signal: AbortSignal, onDele
     signal.throwIfAborted();
     const parts = paths.map((path) => {
       const stat = listing.get(path) ?? null;
-      return {
-        delete: { path, ...(stat === null ? { subtree: true } : { expectedMzxid: stat.mzxid, expectedAversion: stat.aversion ?? 0 }) },
-      };
+      const conditions = stat !== null && { expectedMzxid: stat.mzxid, expectedAversion: stat.aversion ?? 0 };
+      // The server protects a lock node only against subtree deletions. An ephemeral znode has no children that could be deleted with it.
+      return { delete: { path, subtree: stat === null || isEphemeral(stat), breakLocks, ...conditions } };
     });
     const { results = [] } = await callInOrder<MultiResponse>('Multi', { parts });
     onDeleted(results.reduce((sum, result) => sum + (result.delete?.deleted ?? 1), 0));

@@ -15,10 +15,16 @@ const DELETES_AT_A_TIME = 500;
  * Deletes a subtree in one write. If the subtree exceeds the server's size limit, deletes its children one by one first. Returns false if
  * other clients create znodes faster than they are deleted.
  */
-export async function deleteSubtree(client: GroveClient, path: string, progress: Progress, undo: UndoHint): Promise<boolean> {
+export async function deleteSubtree(
+  client: GroveClient,
+  path: string,
+  progress: Progress,
+  undo: UndoHint,
+  breakLocks: boolean,
+): Promise<boolean> {
   for (let round = 1; ; round++) {
     try {
-      const { deleted, zxid } = await retryThrottled(() => client.delete(path, { subtree: true }), client);
+      const { deleted, zxid } = await retryThrottled(() => client.delete(path, { subtree: true, breakLocks }), client);
       progress.advance(deleted);
       undo.deleted(zxid);
       undo.reached(progress.done);
@@ -39,7 +45,7 @@ export async function deleteSubtree(client: GroveClient, path: string, progress:
     undo.reached(progress.total ?? 0);
     for await (const { children } of client.getChildrenPages(path)) {
       await inParallel(children, DELETES_AT_A_TIME, async ({ name }) => {
-        await deleteSubtree(client, joinPath(path, name), progress, undo).catch((error: unknown) => {
+        await deleteSubtree(client, joinPath(path, name), progress, undo, breakLocks).catch((error: unknown) => {
           // NONODE means that another client has already deleted the znode.
           if (!hasCode(error, ErrorCode.NONODE)) throw error;
         });

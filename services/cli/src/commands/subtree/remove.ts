@@ -10,7 +10,7 @@ import { CliError, formatError, hasCode, usageError } from '../../errors/cli-err
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';
-import { releaseLocks } from './release-locks';
+import { releaseLock } from './release-lock';
 
 const UNDELETABLE: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
 
@@ -52,21 +52,19 @@ export async function remove(context: Context, paths: readonly string[], options
     }
   }
   const results: (Deletion & { readonly path: string })[] = [];
-  await withDeletions(context, async (client, deleteTree) => {
+  const breakLocks = options.breakLocks === true;
+  await withDeletions(context, breakLocks, async (client, deleteTree) => {
     const { version } = options;
     if (isRecursive) for (const path of paths) await requireVisibleSubtree(context, client, path, null);
-    const released = options.breakLocks === true ? new Set<string>() : await releaseLocks(context, client, paths, options);
     for (const path of paths) {
       try {
-        if (released.has(path)) results.push({ path, deleted: 1 });
+        if (!breakLocks && (await releaseLock(context, client, path, version))) results.push({ path, deleted: 1 });
         else if (isRecursive) results.push({ path, ...(await deleteTree(path)) });
         else results.push({ path, deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted });
       } catch (error) {
         if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
-        // A container is deleted after its last lock node.
-        const isReleased = [...released].some((znode) => znode.startsWith(`${path}/`));
         // A pattern is not expanded, so the znodes that it was meant to match still exist.
-        const mayBeGone = isReleased || (options.force === true && !/[*?]/.test(path));
+        const mayBeGone = options.force === true && !/[*?]/.test(path);
         if (mayBeGone && hasCode(error, ErrorCode.NONODE)) results.push({ path, deleted: 0 });
         else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
       }
@@ -79,6 +77,7 @@ export async function remove(context: Context, paths: readonly string[], options
 /** Runs `work` in a session. Afterwards, even after Ctrl-C, prints a note for each subtree that is left partly deleted, and the undo commands. */
 async function withDeletions<T>(
   context: Context,
+  breakLocks: boolean,
   work: (client: GroveClient, deleteTree: (path: string) => Promise<Deletion>) => Promise<T>,
 ): Promise<T> {
   const unfinished = new Map<string, Progress>();
@@ -92,7 +91,7 @@ async function withDeletions<T>(
         const included = new Set(hints.filter((earlier) => earlier.path.startsWith(`${path}/`)));
         for (const earlier of included) hint.include(earlier);
         hints = [...hints.filter((earlier) => !included.has(earlier)), hint];
-        if (!(await deleteSubtree(client, path, progress, hint))) {
+        if (!(await deleteSubtree(client, path, progress, hint, breakLocks))) {
           throw new CliError(`other clients keep creating znodes under ${path}; stop those clients first`);
         }
         unfinished.delete(path);

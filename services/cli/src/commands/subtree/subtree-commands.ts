@@ -14,9 +14,10 @@ With -r, a subtree of up to 10,000 znodes is deleted atomically. A larger subtre
 the command is interrupted, run it again. The root, the subtrees under /zookeeper, and a subtree of which the access
 policy can hide a part from you are refused.
 
-If a znode is a live lock node, its owner's session is first closed, as by grove session close. That takes about
-one session timeout, and needs the same permission. With --break-locks, the session stays open, and the lock passes
-to the next waiter while its holder may still be running.
+A subtree that contains a live lock node is refused; stop the lock's clients first. If you name a lock node itself,
+its owner's session is closed, as by grove session close. That takes about one session timeout, and needs the same
+permission. With --break-locks, lock nodes are deleted at once, and a lock passes to the next waiter while its holder
+may still be running.
 
 After deleting ${UNDO_HINT_ZNODES_MIN} or more znodes of a subtree, the command prints the grove restore command that undoes this, if
 the cluster records history.
