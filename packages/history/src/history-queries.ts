@@ -56,7 +56,8 @@ export interface HistoryQueries {
   /**
    * Like `diff`, for use inside the replica only, because data and ACLs keep their credential hashes. The differences begin with the
    * ancestors of the path that existed at `from` and do not exist at `to`. They also include every znode whose sequence counter is lower
-   * at `to`; the earlier Stat of a deleted znode has its highest counter. Fails with NOAUTH if the caller may not read the root; other znodes that it may not read have a null Stat.
+   * at `to`; the earlier Stat of a deleted znode has its highest counter, and `aclDiffers` refers to its ACL when it was deleted, even if
+   * its path exists again. Fails with NOAUTH if the caller may not read the root; other znodes that it may not read have a null Stat.
    */
   diffForRestore(request: DiffRequest, context: QueryContext): AsyncIterable<DiffResponse>;
   /**

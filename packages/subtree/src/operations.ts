@@ -9,7 +9,9 @@ import type { Version, Znode } from './znode';
 export function createParts(znode: Znode, acl: readonly Acl[] | undefined, nextSequence: number): Part[] {
   const { path, lifetime: { kind, ttlMs } = { kind: 'persistent', ttlMs: 0 } } = znode;
   const optional = { ...(acl !== undefined && { acl }), ...(ttlMs !== 0 && { ttlMs }), ...(nextSequence > 0 && { nextSequence }) };
-  const create: Part = { type: 'create', path, ...dataOf(znode), kind, sequential: false, ...optional };
+  // An empty container is probably a recipe's, which must be kept if it is written to later.
+  const forRecipe = kind === 'container' && acl === znode.acl && (znode.data?.length ?? 0) === 0 && znode.isEmptyFile !== true;
+  const create: Part = { type: 'create', path, ...dataOf(znode), kind, sequential: false, ...optional, ...(forRecipe && { forRecipe }) };
   // Under another ACL, the caller may not be allowed to write.
   const marksFile = znode.isEmptyFile === true && (acl === undefined || znode.isWritable === true || grants(acl, [], Right.write));
   return marksFile ? [create, { type: 'setData', path, ...dataOf(znode), version: null }] : [create];

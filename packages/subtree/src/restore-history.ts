@@ -1,13 +1,14 @@
 import type { DiffRequest, DiffResponse, Difference, HistoryRange, RestoreRequest, RestoreResponse, RestoreStep, Stat } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { isSameAcl } from './acls';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode, errorName } from './codes';
 import { deletePart } from './operations';
 import { byDepth, isReserved, relativePath } from './paths';
-import { planStep, type Step } from './plan';
+import { planStep, type Existing, type Step } from './plan';
 import { Writer, failure, type Result } from './writer';
-import { copyOf } from './znode';
+import { copyOf, type Znode } from './znode';
 
 /** Runs `HistoryQueries.diffForRestore` as the caller. All calls of one restore must use the same current state. */
 export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
@@ -15,6 +16,8 @@ export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
 const CHANGED_SINCE_PREVIEW = 'it was changed after the preview';
 const OTHER_ACL =
   'its ACL was changed after that moment, so the old ACL could reveal its data; restore a later moment, or allow overwriting';
+const STILL_CONTAINER =
+  'a client has created it again as a container, which is deleted after its last child; stop that client, delete the znode, and restore again';
 const HIDDEN_CHILDREN = 'the parent had children that the access policy hides from the caller; restore it as a superuser';
 
 /**
@@ -42,6 +45,8 @@ export async function* restoreHistory(
   /** For each missing znode that may have had hidden children, the number of its children that the comparison has not listed. */
   const unlisted = new Map<string, number>();
   const recreated: string[] = [];
+  /** The containers that must have become persistent. The Stat does not show whether a write has that effect. */
+  const adopted: string[] = [];
   const written = (results: readonly Result[]): RestoreStep[] => {
     const done = stepsOf(results);
     for (const { path, action } of done) if (action === 'create' && unlisted.has(path)) recreated.push(path);
@@ -67,6 +72,7 @@ export async function* restoreHistory(
         if (!('znode' in decision)) reports.push({ path, ...decision });
         else if (dryRun) reports.push(...stepsOf([decision]));
         else steps.push(decision);
+        if ('znode' in decision && !dryRun && decision.setsData && before?.stat?.kind !== after?.stat?.kind) adopted.push(path);
         for (let parent = parentOf(path); newer.has(parent) && !kept.has(parent); parent = parentOf(parent)) kept.add(parent);
       }
     }
@@ -82,6 +88,9 @@ export async function* restoreHistory(
   }
   for await (const steps of deleteNewer(cluster, newer, kept, dryRun)) yield { range, steps };
   for await (const results of writer.finish()) yield { range, steps: written(results) };
+  const kinds = await cluster.map(adopted, async (path) => (await cluster.read({ type: 'exists', path, watch: false }))?.stat?.kind);
+  const containers = adopted.filter((_, index) => kinds[index] === 'container');
+  if (containers.length > 0) yield { range, steps: containers.map((path) => ({ path, action: 'failed', reason: STILL_CONTAINER })) };
   const partial = recreated.filter((path) => (unlisted.get(path) ?? 0) > 0);
   if (partial.length > 0) yield { range, steps: partial.map((path) => ({ path: `${path}/*`, action: 'failed', reason: HIDDEN_CHILDREN })) };
 }
@@ -97,15 +106,33 @@ function decide(difference: Difference, request: RestoreRequest, isUnconfirmed: 
   }
   const conflict = { action: 'conflict', reason: CHANGED_SINCE_PREVIEW } as const;
   if (before === null) return isUnconfirmed ? conflict : stat;
-  if (after === null && aclDiffers && !request.overwrite) return { action: 'failed', reason: OTHER_ACL };
-  const existing = after === null ? null : { stat: after.stat, acl: after.acl, dataDiffers, aclDiffers };
-  const step = planStep(
-    copyOf(path, stat, before.noData ? null : before.data, before.acl),
-    existing,
-    request.overwrite ? 'dataAndAcl' : 'nothing',
-  );
+  const znode = copyOf(path, stat, before.noData ? null : before.data, before.acl);
+  const isDeleted = after?.stat.czxid !== stat.czxid;
+  const existing = after && {
+    stat: after.stat,
+    acl: after.acl,
+    dataDiffers,
+    aclDiffers: isDeleted ? !isSameAcl(before.acl, after.acl) : aclDiffers,
+  };
+  const isVacant = isDeleted && (existing === null || isEmptyParent(existing.stat));
+  if (isVacant && aclDiffers && !request.overwrite) return { action: 'failed', reason: OTHER_ACL };
+  const step =
+    isVacant && existing !== null ? adoption(znode, existing) : planStep(znode, existing, request.overwrite ? 'dataAndAcl' : 'nothing');
   // An earlier attempt may have made the change. What completes such an attempt replaces no client's data.
   return isUnconfirmed && (step.action === 'create' || step.action === 'overwrite') ? conflict : step;
+}
+
+/** Returns true for a container that nobody has written to, such as the parent that a running lock or registration creates again. */
+function isEmptyParent({ kind, dataLength, version, aversion }: Stat): boolean {
+  return kind === 'container' && dataLength === 0 && version === 0 && aversion === 0;
+}
+
+/** Plans the restore of a znode into an empty parent. Writing its data makes a recipe's container persistent. */
+function adoption(znode: Znode, existing: Existing): Step {
+  const kind = znode.lifetime?.kind === 'persistent' ? 'persistent' : 'container';
+  const dataDiffers = kind === 'persistent' || (znode.data?.length ?? 0) > 0;
+  const step = planStep(znode, { ...existing, stat: { ...existing.stat, kind }, dataDiffers }, 'dataAndAcl');
+  return step.action === 'overwrite' ? { ...step, reason: 'a client has created it again as an empty parent' } : step;
 }
 
 /** Returns a function that tells whether a znode has changed since the preview, so that the caller has not confirmed a write to it. */

@@ -146,8 +146,8 @@ class Comparison {
       const [before, after] = this.statesOf(id);
       const existsAtBoth = before !== 0 && after !== 0;
       const dataDiffers = this.dataDiffers(id);
-      const aclDiffers = after === 0 ? this.deletedWithOtherAcl.has(id) : this.aclDiffers(id);
       const isSameZnode = existsAtBoth && query.states.compareCreation(before, after) === 0;
+      const aclDiffers = this.audience === 'restore' && !isSameZnode ? this.deletedWithOtherAcl.has(id) : this.aclDiffers(id);
       if (isSameZnode && !dataDiffers && !aclDiffers && ifReadable(query, before) !== 0) continue;
       const path = query.paths.textOf(id);
       let earlier = view.optionalZnodeOf(before, path);
