@@ -21,7 +21,7 @@ func (c *Client) Barrier(path string) Barrier { return Barrier{c, path} }
 // Create raises the barrier, unless it is raised already. Its znode is persistent, and outlives the client.
 func (b Barrier) Create(ctx context.Context) error {
 	for {
-		_, err := b.client.Create(ctx, b.path, nil)
+		_, err := b.client.Create(ctx, b.path, nil, forRecipe)
 		if codeOf(err) != ErrNoNode {
 			return ignoring(err, ErrNodeExists)
 		}

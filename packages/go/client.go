@@ -14,7 +14,7 @@ import (
 const clientClosed = "the client was closed"
 
 // minFeatureLevel is required because a cluster at a lower level may ignore a field, such as the condition of a write.
-const minFeatureLevel = 8
+const minFeatureLevel = 9
 
 // Client is a connection to a Grove cluster. A program normally needs only one.
 type Client struct {
@@ -57,7 +57,7 @@ type Client struct {
 
 // Connect connects to a cluster and verifies the credentials. If no replica is available, it retries until ctx ends or
 // [Config.RetryTimeout] has passed. It fails at once with [ErrAuthFailed], [ErrTLS] or [ErrWrongCluster], and
-// also if the port or the TLS settings are wrong for every endpoint. A cluster below feature level 8 causes
+// also if the port or the TLS settings are wrong for every endpoint. A cluster below feature level 9 causes
 // [ErrUnimplemented].
 func Connect(ctx context.Context, config Config) (*Client, error) {
 	config, err := config.resolve(os.Getenv)

@@ -48,7 +48,7 @@ type scripted struct {
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
 
 func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb.GetServerInfoResponse, error) {
-	level := int32(8)
+	level := int32(9)
 	if len(s.levels) > 0 {
 		level = s.levels[min(int(s.infos.Add(1)), len(s.levels))-1]
 	}
@@ -197,15 +197,15 @@ func hang(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func TestClusterBelowFeatureLevel8IsRefused(t *testing.T) {
-	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{(&scripted{levels: []int32{7}}).start(t)}})
+func TestClusterBelowFeatureLevel9IsRefused(t *testing.T) {
+	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{(&scripted{levels: []int32{8}}).start(t)}})
 	if expect(t, err, grove.ErrUnimplemented); !strings.Contains(err.Error(), "upgrade the replicas, and run `grove member raise`") {
 		t.Fatal(err)
 	}
 }
 
 func TestStartingReplicaIsNotMistakenForAnOldCluster(t *testing.T) {
-	client := (&scripted{levels: []int32{0, 8}}).connect(t, grove.Config{})
+	client := (&scripted{levels: []int32{0, 9}}).connect(t, grove.Config{})
 	expect(t, client.Delete(t.Context(), "/a"), nil)
 }
 

@@ -129,6 +129,8 @@ type options struct {
 	isBackground bool
 	// isRecipe selects the recipes' session.
 	isRecipe bool
+	// forRecipe marks a znode that a recipe creates, which inherits its ACL.
+	forRecipe bool
 	// isInternal marks a write of a recipe, which does not depend on the application's locks.
 	isInternal bool
 	// sessionID makes a request fail if that session has ended.
@@ -156,7 +158,8 @@ func collect[O option](list []O) *options {
 }
 
 var (
-	defaultOptions = &options{}
+	defaultOptions              = &options{}
+	forRecipe      CreateOption = setter(func(o *options) { o.forRecipe = true })
 	// inBackground is the option for the reads of an observer, and inRecipe for those of a recipe that owns a znode.
 	inBackground  ReadOption = setter(func(o *options) { o.isBackground = true })
 	inRecipe      ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader, o.isRecipe = true, true, true })
@@ -292,7 +295,8 @@ func ForWriting() LockOption {
 	return setter(func(o *options) { o.setLockKind(lockrules.Write) })
 }
 
-// Permits acquires one permit of a semaphore that admits this many holders. All callers should pass the same number.
+// Permits acquires one permit of a semaphore that admits this many holders. If callers pass different numbers, the smallest
+// one applies.
 func Permits(permits int32) LockOption {
 	return setter(func(o *options) {
 		o.setLockKind(lockrules.Semaphore)

@@ -62,7 +62,7 @@ func (c *Client) createChild(ctx context.Context, path, name string, data []byte
 		return nil, err
 	}
 	for {
-		request := &pb.CreateRequest{Path: childPrefix(path) + name, Data: data, Kind: pb.NodeKind_NODE_KIND_EPHEMERAL, Sequential: true, Parents: o.parents}
+		request := &pb.CreateRequest{Path: childPrefix(path) + name, Data: data, Kind: pb.NodeKind_NODE_KIND_EPHEMERAL, Sequential: true, Parents: o.parents, ForRecipe: true}
 		n, err := c.createOwned(ctx, operation{path: path, request: request, options: o}, afterSend)
 		if codeOf(err) == ErrNoNode {
 			err = c.createContainers(ctx, path, o)
@@ -76,20 +76,18 @@ func (c *Client) createChild(ctx context.Context, path, name string, data []byte
 // createContainers creates a path and its missing ancestors. An empty container can be deleted at any time, so the caller
 // must be prepared to try again.
 func (c *Client) createContainers(ctx context.Context, path string, o *options) error {
-	request := &pb.CreateRequest{Path: path, Kind: pb.NodeKind_NODE_KIND_CONTAINER}
-	if path == "/" {
-		// Only a chroot can be missing.
-		request = &pb.CreateRequest{Path: path, Parents: true}
-	}
-	for hasParent := false; ; hasParent = true {
+	create := func(each string, kind pb.NodeKind) error {
+		request := &pb.CreateRequest{Path: each, Kind: kind, Parents: true, ForRecipe: true}
 		_, err := start(ctx, c.blocking(), operation{path: path, request: request, options: o, isWrite: true}, keepAnswer).waitRetrying()
-		if codeOf(err) != ErrNoNode || hasParent || path == "/" {
-			return ignoring(withoutOutcome(err), ErrNodeExists, ErrNoNode, ErrSessionExpired)
-		}
-		if err := c.createContainers(ctx, session.ParentOf(path), o); err != nil {
+		return ignoring(withoutOutcome(err), ErrNodeExists, ErrSessionExpired)
+	}
+	if c.root != "" || path == "/" {
+		// A missing chroot must stay. The caller may lack the permission to create it, and it then usually exists.
+		if err := create("/", pb.NodeKind_NODE_KIND_PERSISTENT); path == "/" || ignoring(err, ErrNoAuth) != nil {
 			return err
 		}
 	}
+	return create(path, pb.NodeKind_NODE_KIND_CONTAINER)
 }
 
 // withoutOutcome returns the reason of an unknown outcome, for a write whose outcome does not concern the caller.

@@ -48,7 +48,7 @@ func (q *Queue) Put(ctx context.Context, data []byte, opts ...ItemOption) error 
 	if o.delay > 0 {
 		path = fmt.Sprintf("%s/entry-%03d-%dms-", q.delayed, o.priority, ceilMillis(o.delay))
 	}
-	_, err := q.client.Create(ctx, path, data, Sequential(), Parents())
+	_, err := q.client.Create(ctx, path, data, Sequential(), Parents(), forRecipe)
 	return err
 }
 

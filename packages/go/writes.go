@@ -26,6 +26,7 @@ func (p Pipeline) Create(ctx context.Context, path string, data []byte, opts ...
 func createRequest(path string, data []byte, o *options) *pb.CreateRequest {
 	return &pb.CreateRequest{
 		Path: path, Data: data, Kind: o.nodeKind, Sequential: o.sequential, TtlMs: o.ttl.Milliseconds(), Acl: o.acl, Parents: o.parents,
+		ForRecipe: o.forRecipe,
 	}
 }
 
@@ -101,7 +102,7 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 }
 
 // Delete deletes a znode. It fails with [ErrNotEmpty] if the znode has children, unless it is [Recursive]. A recursive
-// delete is atomic, and limited to 10,000 znodes.
+// delete is atomic, and limited to 10,000 znodes. It fails with [ErrNotEmpty] if the subtree contains a live lock node.
 func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) error {
 	_, err := c.blocking().Delete(ctx, path, opts...).waitRetrying()
 	return err

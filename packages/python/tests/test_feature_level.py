@@ -18,13 +18,13 @@ def report_levels(monkeypatch: pytest.MonkeyPatch, levels: list[int]) -> None:
     monkeypatch.setattr(Connection, "refresh_info", with_level)
 
 
-def test_a_cluster_below_level_8_is_refused(grove_replica: Replica, monkeypatch: pytest.MonkeyPatch) -> None:
-    report_levels(monkeypatch, [7, 7])
-    with pytest.raises(grovekeeper.UnimplementedError, match=r"feature level 7.*grove member raise"):
+def test_a_cluster_below_level_9_is_refused(grove_replica: Replica, monkeypatch: pytest.MonkeyPatch) -> None:
+    report_levels(monkeypatch, [8, 8])
+    with pytest.raises(grovekeeper.UnimplementedError, match=r"feature level 8.*grove member raise"):
         grovekeeper.connect(grove_replica.endpoints)
 
 
 def test_a_starting_replica_is_not_an_old_cluster(grove_replica: Replica, monkeypatch: pytest.MonkeyPatch) -> None:
-    report_levels(monkeypatch, [0, 8])
+    report_levels(monkeypatch, [0, 9])
     with grovekeeper.connect(grove_replica.endpoints) as client:
         assert client.exists("/") is not None

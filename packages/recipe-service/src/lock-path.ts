@@ -21,7 +21,15 @@ export function* createLockPath(
   /** Returns false if the parent is missing. */
   function* create(each: string): Task<boolean> {
     if (!isNeeded()) fail(CALLER_LEFT);
-    const operation = { type: 'create', path: each, data: new Uint8Array(0), kind: 'container', sequential: false, acl } as const;
+    const operation = {
+      type: 'create',
+      path: each,
+      data: new Uint8Array(0),
+      kind: 'container',
+      sequential: false,
+      acl,
+      forRecipe: true,
+    } as const;
     return (yield* calls.run(operation, auth, [ErrorCode.NODEEXISTS, ErrorCode.NONODE], details)).code !== ErrorCode.NONODE;
   }
   const names = path.split('/');

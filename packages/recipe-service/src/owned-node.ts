@@ -44,7 +44,7 @@ export function* createOwnedNode(
       fail(CALLER_LEFT);
     }
   }
-  const operation = { type: 'create', kind: 'ephemeral', ...create } as const;
+  const operation = { type: 'create', kind: 'ephemeral', forRecipe: true, ...create } as const;
   const answer = yield* calls.run(operation, auth, 'any', { ...details, session, requestId: keys.requestId });
   // After an unknown outcome, the caller may already use the znode through another replica. If closing fails, the session expires.
   const hasFailed = answer.code !== ErrorCode.OK && !UNKNOWN_OUTCOME_CODES.includes(answer.code);

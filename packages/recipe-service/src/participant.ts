@@ -1,4 +1,4 @@
-import { ErrorCode, causeOf } from '@grove/wire';
+import { ErrorCode, causeOf, parentOf } from '@grove/wire';
 import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
 import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
@@ -63,10 +63,18 @@ export class Participant {
     return this.deps.ports.engine.diagnosis.stat(path);
   }
 
-  /** Returns the `requested` ACL or, if that is empty, the ACL of the first of the `paths` that exists. */
+  /**
+   * Returns the `requested` ACL or, if that is empty, the ACL of the first of the `paths` that exists, or else that of the nearest ancestor
+   * of the request's path. Unlike `forRecipe`, this works below feature level 9, and for a znode that is not the parent.
+   */
   aclOr(requested: readonly Acl[], ...paths: string[]): readonly Acl[] {
     const { diagnosis } = this.deps.ports.engine;
-    return paths.reduce((acl, path) => (acl.length > 0 ? acl : (diagnosis.read({ type: 'getAcl', path })?.acl ?? [])), requested);
+    const ancestors: string[] = [];
+    for (let path = this.request.path; path !== '/' && this.peek(path) === null;) ancestors.push((path = parentOf(path)));
+    return [...paths, ...ancestors.slice(-1)].reduce(
+      (acl, path) => (acl.length > 0 ? acl : (diagnosis.read({ type: 'getAcl', path })?.acl ?? [])),
+      requested,
+    );
   }
 
   /** Executes an operation with the caller's permissions. Ends the call if it fails, except with one of the `expected` codes. */

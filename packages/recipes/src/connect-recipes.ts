@@ -6,7 +6,7 @@ import type { SessionsPorts } from './sessions';
 
 /** Options for {@link connectRecipes}. */
 export interface RecipesOptions extends ConnectOptions {
-  /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
+  /** The ACL of every znode that the recipes create. Default: the ACL of its nearest existing ancestor. */
   readonly acl?: readonly Acl[];
 }
 

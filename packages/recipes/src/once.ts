@@ -37,12 +37,11 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
     const value = await work(hold);
     hold.signal.throwIfAborted();
     const client = await abortable(hold.signal, sessions.client());
-    const acl = sessions.acl !== undefined && { acl: sessions.acl };
     const data = JSON.stringify({ value });
     // Checking the lock node in the same multi prevents a caller that has lost the lock from recording a result.
     const recording = client.multi([
       { type: 'check', path: hold.znode, version: null },
-      { type: 'create', path: `${path}/${DONE}`, data, kind: 'persistent', sequential: false, ...acl },
+      { type: 'create', path: `${path}/${DONE}`, data, kind: 'persistent', sequential: false, ...sessions.createOptions },
     ]);
     await abortable(hold.signal, recording);
     // Return the result after a round trip through JSON, so that this caller gets the same value as callers that read the recorded result.

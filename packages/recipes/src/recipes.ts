@@ -116,7 +116,8 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Like {@link Recipes.lock}, but allows up to `permits` concurrent holders. All callers must pass the same value for `permits`.
+   * Like {@link Recipes.lock}, but allows up to `permits` concurrent holders. If callers pass different numbers, the smallest one of the
+   * holders and the earlier waiters applies.
    * @throws RangeError if `permits` is not a positive 32-bit integer.
    */
   semaphore<T>(path: string, permits: number, work: Work<T>, options?: HoldOptions): Promise<T>;

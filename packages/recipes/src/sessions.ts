@@ -79,12 +79,17 @@ export class Sessions {
   constructor(
     private current: GroveClient,
     private readonly ports: SessionsPorts,
-    /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
+    /** The ACL of every znode that the recipes create. Default: the ACL of its nearest existing ancestor. */
     readonly acl?: readonly Acl[],
   ) {
     setMaxListeners(0, this.closed, this.draining, this.recalling);
     this.reportedState = current.state;
     this.follow(current);
+  }
+
+  /** The options of every create of a recipe. */
+  get createOptions(): { readonly forRecipe: true; readonly acl?: readonly Acl[] } {
+    return { forRecipe: true, ...(this.acl !== undefined && { acl: this.acl }) };
   }
 
   get hasRenewableCredentials(): boolean {

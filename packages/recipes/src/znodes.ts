@@ -49,10 +49,9 @@ export async function createWithParents(
   data: DataInput | null,
   options: Pick<CreateOptions, 'ephemeral' | 'sequential' | 'parents'> = {},
 ): Promise<Created> {
-  const acl = sessions.acl !== undefined && { acl: sessions.acl };
   for (;;) {
     try {
-      return await retryThrottled(sessions, () => client.create(path, data, { ...options, ...acl }));
+      return await retryThrottled(sessions, () => client.create(path, data, { ...options, ...sessions.createOptions }));
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
@@ -65,24 +64,15 @@ export async function createWithParents(
  * retry. A missing chroot is created as a persistent znode, because the client's other calls need it after the recipe has finished.
  */
 export async function createContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
-  const acl = sessions.acl !== undefined && { acl: sessions.acl };
-  if (client.chroot !== '/' && (await retryThrottled(sessions, () => isChrootMissing(client)))) {
-    await retryThrottled(sessions, () => client.create('/', null, { parents: true, ...acl })).catch((error: unknown) => {
-      if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
-    });
-  }
-  const names = path === '/' ? [] : path.split('/').slice(1);
-  for (const [at] of names.entries()) {
-    const each = `/${names.slice(0, at + 1).join('/')}`;
+  const create = async (each: string, container: boolean): Promise<void> => {
     try {
-      await retryThrottled(sessions, () => client.create(each, null, { container: true, ...acl }));
+      await retryThrottled(sessions, () => client.create(each, null, { container, parents: true, ...sessions.createOptions }));
     } catch (error) {
-      if (hasCode(error, ErrorCode.NONODE)) return;
-      // Ignore NOAUTH as well, because the caller may lack CREATE permission for this ancestor but have it for a deeper path.
-      if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
-      if (hasCode(error, ErrorCode.NOAUTH) && (await client.unordered.exists(each)) === null) throw error;
+      if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
     }
-  }
+  };
+  if (client.chroot !== '/' && (await retryThrottled(sessions, () => isChrootMissing(client)))) await create('/', false);
+  if (path !== '/') await create(path, true);
 }
 
 async function isChrootMissing(client: GroveClient): Promise<boolean> {
@@ -112,7 +102,7 @@ export function remove(sessions: Sessions, client: GroveClient, path: string): P
 
 async function deleteOwn(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   try {
-    await retryThrottled(sessions, () => client.delete(path));
+    await retryThrottled(sessions, () => client.delete(path, { asOwner: true }));
   } catch (error) {
     // If the session has ended, there is nothing left to do, because ephemeral znodes are deleted with their session.
     if (hasCode(error, ErrorCode.NONODE, ErrorCode.AUTHFAILED) || endsSession(error)) return;
@@ -122,7 +112,7 @@ async function deleteOwn(sessions: Sessions, client: GroveClient, path: string):
 }
 
 function isTemporaryRefusal(error: unknown): boolean {
-  return hasCode(error, ErrorCode.NOAUTH, ErrorCode.NOTREADONLY, ErrorCode.THROTTLEDOP);
+  return hasCode(error, ErrorCode.NOTREADONLY, ErrorCode.THROTTLEDOP);
 }
 
 /** Retries the deletion with backoff. A leftover lock node would block all later waiters for as long as its session lives. */
@@ -130,7 +120,7 @@ async function retryRemoval(sessions: Sessions, client: GroveClient, path: strin
   for (let delayMs = REMOVAL_RETRY_MS_MIN; ; delayMs = Math.min(REMOVAL_RETRY_MS_MAX, delayMs * 2)) {
     await sessions.sleep(delayMs);
     try {
-      await client.delete(path);
+      await client.delete(path, { asOwner: true });
       return;
     } catch (error) {
       if (!isTemporaryRefusal(error)) return;

@@ -126,14 +126,14 @@ test.each([1, 2])(
   },
 );
 
-test('a holder whose access is revoked loses its lock, and its lock node is deleted after access is restored', async () => {
+test('a holder whose access is revoked loses its lock, and can still delete its lock node', async () => {
   const hold = await grove.lock('/held');
   await eventually(() => grove.client.checkWatches(hold.znode));
   await mechanisms.policy.revoke('/held');
   await eventually(() => !hold.isHeld);
-  await expect(hold.release()).rejects.toThrow('NOAUTH');
+  await hold.release();
+  expect(await admin.exists(hold.znode, { consistency: 'linearizable' })).toBeNull();
   await mechanisms.policy.grant('/held');
-  await eventually(async () => (await admin.exists(hold.znode)) === null);
 });
 
 test('a cache shows znodes that addAuth makes readable', async () => {

@@ -67,7 +67,7 @@ class NodeExistsError(GroveError):
 
 
 class NotEmptyError(GroveError):
-    """The znode has children. Delete them first, or pass `subtree=True`."""
+    """The znode has children; delete them first, or pass `subtree=True`. With that option: a lock below is in use."""
 
     code = "NOTEMPTY"
 

@@ -26,6 +26,7 @@ from . import (
     Client,
     NoAuthError,
     NoNodeError,
+    NotEmptyError,
     Permission,
     Quota,
     connect,
@@ -232,10 +233,11 @@ def _delete_znodes(client: Client, baseline: _Baseline) -> None:
         with contextlib.suppress(NoNodeError):
             try:
                 client.delete(path, subtree=True)
-            except BadArgumentsError:
-                # The subtree is too large for one write.
-                paths = reversed(client.get_subtree(path, with_data=False).nodes)
-                for deletion in [client.pipeline.delete(each, subtree=True) for each in paths]:
+            except BadArgumentsError, NotEmptyError:
+                # The subtree is too large for one write, or contains a lock node, which must be deleted by its name.
+                nodes = reversed(client.get_subtree(path, with_data=False).nodes.items())
+                deletions = [client.pipeline.delete(each, subtree=n.stat.kind != "ephemeral") for each, n in nodes]
+                for deletion in deletions:
                     with contextlib.suppress(NoNodeError):
                         deletion.result()
 

@@ -1,5 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { ErrorCode, Right, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
+import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
 import type { MultiPart, RecipeRequest, UnaryAnswer } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
@@ -8,7 +8,6 @@ import { ITEM_NAME, decodeAttempts, encodeAttempts, itemPrefix, layoutOf } from 
 import { heldItem } from './take-item';
 
 const DELAY_MS_MAX = 1e13;
-const OPEN_ACL = [{ rights: Right.all, identity: { scheme: 'world', id: 'anyone' } }];
 
 export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>): Task<object> {
   const { path, data, delayMs } = request;
@@ -19,8 +18,7 @@ export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>)
   const directory = delayMs === 0 ? layout.entries : layout.delayed;
   // Every attempt must choose the same ACL, although an earlier one may have created the directory with it.
   if (caller.peek(directory) === null) yield* caller.call({ type: 'sync', path });
-  const inherited = caller.aclOr(request.acl, directory, layout.entries, path);
-  const acl = inherited.length > 0 ? inherited : OPEN_ACL;
+  const acl = caller.aclOr(request.acl, directory, layout.entries, path);
   const create = {
     type: 'create',
     path: itemPrefix(layout, priority, delayMs),

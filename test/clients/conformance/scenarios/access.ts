@@ -31,6 +31,29 @@ export const accessScenarios: Scenarios = {
     await failure(anonymous.open('lock', { path }), 'NOAUTH');
   },
 
+  'whatever a recipe creates inherits the ACL of a private path': async ({ connect, client: anonymous, root }) => {
+    const ann = await connect(ANN);
+    const [path, acl] = [`${root}/private`, [{ scheme: 'user', id: 'ann', permissions: ALL }]];
+    await ann.call('create', { path, data: '', acl });
+    await ann.call('queuePut', { path: `${path}/queues/mail`, data: 'secret' });
+    await ann.call('queuePut', { path: `${path}/queues/mail`, data: 'secret', delayMs: 600_000 });
+    await ann.call('barrierCreate', { path: `${path}/barriers/start` });
+    const held = [
+      await ann.open('queueTake', { path: `${path}/queues/mail` }),
+      await ann.open('register', { path: `${path}/services/api`, data: 'secret' }),
+      await ann.open('lock', { path: `${path}/elections/job`, kind: 'leader', data: 'secret' }),
+      await ann.open('doubleBarrier', { path: `${path}/groups/all`, count: 1 }),
+    ];
+    const paths = [path];
+    for (const each of paths) {
+      expect([each, (await ann.call('getAcl', { path: each })).acl]).toEqual([each, acl]);
+      await failure(anonymous.call('getData', { path: each, linearizable: true }), 'NOAUTH');
+      paths.push(...(await ann.call('getChildren', { path: each })).children.map((name) => `${each}/${name}`));
+    }
+    expect(paths.length).toBeGreaterThan(20);
+    for (const each of held) await each.ask('release');
+  },
+
   'a wrong password fails at once and leaves no lock node': async (context) => {
     await failure(connectAndLock(context, { user: ANN.user, password: 'guess' }), 'AUTHFAILED');
     expect(await childCount(context.admin, context.root)).toBe(0);

@@ -111,6 +111,22 @@ export const lockScenarios: Scenarios = {
     await first.ask('release');
   },
 
+  'P12: a semaphore admits nobody beyond the smallest number of those ahead': async ({ client, root: path }) => {
+    const withPermits = (permits: number) => ({ path, kind: 'semaphore', permits }) as const;
+    const [first, second] = [await client.open('lock', withPermits(5)), await client.open('lock', withPermits(2))];
+    await failure(client.open('lock', { ...withPermits(5), timeoutMs: 300 }), 'TIMEOUT');
+    const waiting = [client.open('lock', withPermits(5)), client.open('lock', withPermits(5))];
+    await second.ask('release');
+    for (const lock of [first, ...(await Promise.all(waiting))]) await lock.ask('release');
+  },
+
+  'a parent that a lock has created becomes persistent if it is written to': async ({ admin, client, root }) => {
+    const lock = await client.open('lock', { path: `${root}/app/locks/job` });
+    expect((await admin.put(`${root}/app`, 'config')).stat.kind).toBe('persistent');
+    expect((await admin.exists(`${root}/app/locks`))?.kind).toBe('container');
+    await lock.ask('release');
+  },
+
   'an election has one leader, and the next candidate succeeds it': async (context) => {
     const { client, root: path } = context;
     const leader = async (): Promise<unknown> => (await client.call('leader', { path })).leader;

@@ -171,7 +171,7 @@ class Client(Tree):
 
     @opener
     def semaphore(self, path: str, permits: int, *, data: Data = b"", timeout: float | None = None) -> Lock:
-        """Acquires one of `permits` permits. All callers should pass the same number. See `lock`."""
+        """Acquires one of `permits` permits. If callers pass different numbers, the smallest applies. See `lock`."""
         if not 0 < checked_int("permits", permits) < 2**31:
             raise BadArgumentsError(f"permits must be from 1 to {2**31 - 1}, not {permits}", path)
         return self._acquire(path, semaphore_tag(permits), data, "curator", timeout)

@@ -8,12 +8,14 @@ from .. import op
 from .._arguments import checked_int, checked_wait
 from .._core.connection import Connection
 from .._errors import GroveError, NoNodeError
+from .._proto import coordination_pb2 as pb
 from .._recipes.barriers import DeletionWait, DepartureWait, MemberKeeper, raise_barrier
 from .._recipes.queue import ClaimKeeper
 from .._recipes.znodes import child_of
 from .._types import Data, Stat, _Decodable
 from ._bridge import opener, wait
 from ._handles import Handle, Lock
+from ._pipeline import Pending
 from ._tree import Tree
 
 _MAX_DELAY = 1e10
@@ -69,7 +71,10 @@ class Queue:
             raise ValueError(f"priority must be from 0 to 999, not {priority}")
         name, delay_ms = f"entry-{priority:03}-", math.ceil(_checked_delay("delay", delay) * 1000)
         path = child_of(self.path, f"delayed/{name}{delay_ms}ms-" if delay_ms else f"entries/{name}")
-        self._tree.create(path, data, sequential=True, parents=True, timeout=timeout)
+        create, connection = op.create(path, data, sequential=True, parents=True)._part.create, self._connection
+        create.for_recipe = True
+        exchange = connection.new_write(pb.Request(create=create), path, connection.deadline(timeout))
+        Pending(connection, exchange, lambda _: None)._repeated()
 
     def size(self, *, timeout: float | None = None) -> int:
         """Returns the number of items, including claimed and delayed ones."""

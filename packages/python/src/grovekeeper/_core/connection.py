@@ -24,7 +24,7 @@ from .retries import UNAVAILABLE
 from .runtime import done_within, log, now
 from .session_stream import SessionStream
 
-_MIN_FEATURE_LEVEL = 8
+_MIN_FEATURE_LEVEL = 9
 """A cluster at a lower level may ignore a field, such as the condition of a write."""
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""

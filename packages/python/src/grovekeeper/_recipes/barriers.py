@@ -20,7 +20,9 @@ async def raise_barrier(connection: Connection, path: str, deadline: float) -> N
         while True:
             try:
                 await connection.send(
-                    connection.new_write(pb.Request(create=pb.CreateRequest(path=path)), path, deadline)
+                    connection.new_write(
+                        pb.Request(create=pb.CreateRequest(path=path, for_recipe=True)), path, deadline
+                    )
                 )
                 return
             except NoNodeError:

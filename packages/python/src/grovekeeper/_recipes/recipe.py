@@ -101,7 +101,7 @@ class Recipe(Resource):
         request = pb.Request()
         create = request.create
         create.path, create.data, create.parents = child_of(self.path, f"_c_{uuid.uuid4()}-{tag}"), data, parents
-        create.kind, create.sequential = pb.NODE_KIND_EPHEMERAL, True
+        create.kind, create.sequential, create.for_recipe = pb.NODE_KIND_EPHEMERAL, True, True
         if self.node is not None:
             self.node.remove()
         node = OwnedNode(self.connection.nodes, self.on_node_end)

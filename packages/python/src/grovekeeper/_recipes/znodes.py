@@ -4,9 +4,8 @@ import contextlib
 import math
 
 from .._core.connection import Connection
-from .._errors import GroveError, NodeExistsError, NoNodeError, SessionExpiredError
+from .._errors import GroveError, NoAuthError, NodeExistsError, NoNodeError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
-from .._session.watches import parent_of
 
 PAGE_SIZE = 5000
 
@@ -60,17 +59,12 @@ async def list_ephemeral(connection: Connection, path: str) -> list[str]:
 
 async def create_containers(connection: Connection, path: str, deadline: float = math.inf) -> None:
     """Creates a path and its missing ancestors. An empty container can be deleted at any time, so callers retry."""
-    missing = [path]
-    while missing:
-        # The root can be missing under a chroot, and must then stay.
-        is_root = missing[-1] == "/"
-        kind = pb.NODE_KIND_PERSISTENT if is_root else pb.NODE_KIND_CONTAINER
-        request = pb.Request(create=pb.CreateRequest(path=missing[-1], kind=kind, parents=is_root))
-        try:
-            with contextlib.suppress(NodeExistsError):
-                await connection.write(request, path, deadline)
-            missing.pop()
-        except NoNodeError:
-            if is_root:
-                raise
-            missing.append(parent_of(missing[-1]))
+    if connection.chroot:
+        create = pb.CreateRequest(path="/", parents=True, for_recipe=True)
+        # A missing chroot must stay. The caller may lack the permission to create it, and it then usually exists.
+        with contextlib.suppress(NodeExistsError, *([] if path == "/" else [NoAuthError])):
+            await connection.write(pb.Request(create=create), path, deadline)
+    if path != "/":
+        create = pb.CreateRequest(path=path, kind=pb.NODE_KIND_CONTAINER, parents=True, for_recipe=True)
+        with contextlib.suppress(NodeExistsError):
+            await connection.write(pb.Request(create=create), path, deadline)

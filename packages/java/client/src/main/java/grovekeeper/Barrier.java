@@ -18,7 +18,7 @@ public final class Barrier {
     /** Raises the barrier, unless it is raised already. The znode is persistent, and outlives this process. */
     public void create() throws InterruptedException {
         try {
-            znodes.create(path, new byte[0], CreateOption.PARENTS);
+            znodes.create(path, new byte[0], CreateOption.FOR_RECIPE);
         } catch (GroveException.NodeExists e) {
             // The barrier is raised.
         }

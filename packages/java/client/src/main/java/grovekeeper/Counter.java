@@ -28,7 +28,7 @@ public final class Counter {
         Node node = znodes.update(
                 path,
                 old -> Long.toString(Math.addExact(parse(old), difference)).getBytes(UTF_8),
-                CreateOption.PARENTS);
+                CreateOption.FOR_RECIPE);
         return parse(node.data());
     }
 

@@ -18,6 +18,9 @@ public final class CreateOption {
     public static final CreateOption SEQUENTIAL = new CreateOption(create -> create.setSequential(true));
     /** Also creates missing parents, as empty persistent znodes. */
     public static final CreateOption PARENTS = new CreateOption(create -> create.setParents(true));
+    /** Creates a recipe's znode and its missing parents, which inherit their ACL. */
+    static final CreateOption FOR_RECIPE =
+            new CreateOption(create -> create.setParents(true).setForRecipe(true));
 
     private final Consumer<CreateRequest.Builder> effect;
 

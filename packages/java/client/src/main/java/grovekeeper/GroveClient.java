@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 public final class GroveClient extends Znodes implements AutoCloseable {
     /** A cluster at a lower level may ignore a field, such as the condition of a write. */
-    private static final int FEATURE_LEVEL_MIN = 8;
+    private static final int FEATURE_LEVEL_MIN = 9;
 
     private GroveClient(Core core) {
         super(core, CallOptions.getDefaultInstance(), null);

@@ -250,7 +250,7 @@ public sealed class Znodes permits GroveClient {
                 false);
     }
 
-    /** Deletes a znode and its descendants, atomically. */
+    /** Deletes a znode and its descendants, atomically. Fails with NOTEMPTY if they include a live lock node. */
     public void deleteSubtree(String path) throws InterruptedException {
         write(
                 getDeleteMethod(),
@@ -372,6 +372,7 @@ public sealed class Znodes permits GroveClient {
                 .setPath(create.getPath())
                 .setData(create.getData())
                 .setParents(create.getParents())
+                .setForRecipe(create.getForRecipe())
                 .addAllAcl(create.getAclList());
     }
 

@@ -69,18 +69,18 @@ class FeatureLevelTest {
     }
 
     @Test
-    void refusesAClusterBelowLevel8() throws IOException {
-        String endpoint = serve(7);
+    void refusesAClusterBelowLevel9() throws IOException {
+        String endpoint = serve(8);
         var error = assertThrows(GroveException.class, () -> GroveClient.connect(endpoint));
         assertTrue(
                 error.getMessage()
-                        .matches("UNIMPLEMENTED: .*feature level 7.*upgrade the replicas.*grove member raise.*"),
+                        .matches("UNIMPLEMENTED: .*feature level 8.*upgrade the replicas.*grove member raise.*"),
                 error::getMessage);
     }
 
     @Test
     void doesNotMistakeAStartingReplicaForAnOldCluster() throws IOException {
-        String endpoint = serve(8);
+        String endpoint = serve(9);
         assertDoesNotThrow(() -> GroveClient.connect(endpoint).close());
     }
 }
