@@ -1,6 +1,5 @@
 /** The file names of an export. They contain a character that znode names cannot, so they never collide, and names need no escaping. */
 
-declare const crypto: { readonly subtle: { digest(algorithm: string, data: Uint8Array): Promise<ArrayBuffer> } };
 declare class TextEncoder {
   encode(text: string): Uint8Array;
 }
@@ -28,6 +27,9 @@ export interface Layout {
   readonly pathFiles: ReadonlyMap<string, string>;
 }
 
+/** Returns the SHA-256 hash of a text's UTF-8 bytes, in lowercase hexadecimal. */
+export type Sha256 = (text: string) => string | Promise<string>;
+
 export function isAlias(name: string): boolean {
   return name.startsWith(ALIAS_PREFIX) && /^[0-9a-f]{32}$/.test(name.slice(ALIAS_PREFIX.length));
 }
@@ -37,9 +39,8 @@ export function isPathFile(name: string): boolean {
 }
 
 /** Returns the file name for a znode whose name or path is too long. `path` is relative to the directory that contains the file. */
-export async function aliasOf(path: string): Promise<string> {
-  const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(path)));
-  return ALIAS_PREFIX + [...hash.subarray(0, 16)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+export async function aliasOf(path: string, sha256: Sha256): Promise<string> {
+  return ALIAS_PREFIX + (await sha256(path)).slice(0, 32);
 }
 
 /**
@@ -49,6 +50,7 @@ export async function aliasOf(path: string): Promise<string> {
 export async function layOut(
   hasFile: ReadonlyMap<string, boolean>,
   bytesMax: number,
+  sha256: Sha256,
   needsAlias: (name: string) => boolean = () => false,
 ): Promise<Layout> {
   const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
@@ -62,7 +64,7 @@ export async function layOut(
     if (bytesOf(name) > NAME_BYTES_MAX || bytesOf(location) > bytesMax || needsAlias(name)) {
       // If the parent's location is too long already, the subtree continues at the top of the export.
       const [directory, relative] = bytesOf(parent) <= bytesMax ? [parent, `/${name}`] : ['', path];
-      location = `${directory}/${await aliasOf(relative)}`;
+      location = `${directory}/${await aliasOf(relative, sha256)}`;
       pathFiles.set(location + PATH_FILE_SUFFIX, `${relative}\n`);
     }
     if (parents.has(path) || !isFile) directories.set(path, location);

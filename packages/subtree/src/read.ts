@@ -127,9 +127,10 @@ export function copiedStat({ source, isMove, onEphemeral }: Source, { path, stat
   return null;
 }
 
-/** Reads the znodes of a copy as of one zxid, with their paths in the destination. */
+/** Reads the znodes of a copy as of one zxid, with their paths in the destination. They include every acknowledged write. */
 export async function* readSource(cluster: Cluster, options: Source): AsyncGenerator<Znode[]> {
   const { source, destination, withAcls } = options;
+  await cluster.read({ type: 'sync', path: '/' });
   for await (const batch of readState(cluster, source, withAcls)) {
     yield batch.flatMap((znode) => {
       const { path, data, acl } = znode;

@@ -220,5 +220,5 @@ test('an export under a chroot fails if the access policy can hide znodes', asyn
     err: expect.stringContaining('--skip-hidden') as string,
   });
   expect(await grove(cluster.endpoints(), ...exporting, '--skip-hidden')).toMatchObject({ code: 0, err: '' });
-  expect(readdirSync(directory).sort()).toEqual(['b', 'inside']);
+  expect(readdirSync(directory).sort()).toEqual(['.📄export.json', 'b', 'inside']);
 });

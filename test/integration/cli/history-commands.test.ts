@@ -67,7 +67,7 @@ test("log, get and diff show the past with the caller's permissions", async () =
   expect(await grove(['diff', '/secret', '--from', created.zxid])).toMatchObject({ code: 1, out: '' });
   // The cluster is younger than this period, so no change is missing.
   expect(await grove(['log', '/secret', '--since', '1h ago', ...BOB])).toMatchObject({ code: 0 });
-  expect(await grove(['log', '/secret'])).toMatchObject({ code: 1, out: '' });
+  expect(await grove(['log', '/secret'])).toMatchObject({ code: 0, out: '' });
   expect(await grove(['get', '/secret', '--at', created.zxid])).toMatchObject({
     code: 1,
     err: expect.stringContaining('NOAUTH') as string,

@@ -33,6 +33,7 @@ describe('grove import and grove export', () => {
       const out = join(cluster.directory, 'out');
       expect(await grove(['--endpoints', cluster.endpoint(2), 'export', '/tree', out])).toEqual({ code: 0, errors: '' });
       const exported = contentsOf(out);
+      exported.delete('.📄export.json');
       expect(exported.size).toBe(contentsOf(source).size);
       expect(exported).toEqual(contentsOf(source));
     });

@@ -70,3 +70,9 @@ export async function gunzip(bytes: Bytes): Promise<Bytes | null> {
 export async function gzip(bytes: Bytes): Promise<Bytes> {
   return new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer());
 }
+
+/** Returns the SHA-256 hash of a text, in hexadecimal. */
+export async function sha256(text: string): Promise<string> {
+  const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)));
+  return [...hash].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+}

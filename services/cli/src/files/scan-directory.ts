@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { lstat, readFile, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
 import {
@@ -151,7 +152,7 @@ export async function isVersionControl(name: string, real: string, root: string)
 async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
   const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
-  if (path.startsWith('/') && (await aliasOf(path)) === alias) return path;
+  if (path.startsWith('/') && (await aliasOf(path, hashOf)) === alias) return path;
   throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export the subtree again`);
 }
 
@@ -159,4 +160,8 @@ async function pathOfAlias(source: string, alias: string): Promise<string> {
 async function fileAt(path: string): Promise<{ readonly size: number } | null> {
   const found = await stat(path).catch(() => null);
   return found?.isFile() === true ? found : null;
+}
+
+export function hashOf(data: Uint8Array | string): string {
+  return createHash('sha256').update(data).digest('hex');
 }

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { mkdir, readFile, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { inParallel } from '@grove/subtree';
@@ -8,6 +7,7 @@ import type { Metadata } from '@grove/subtree/dist/export-metadata';
 import type { Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { pathList } from '../output/path-lists';
+import { hashOf } from './scan-directory';
 import { surplusFiles } from './surplus-files';
 
 const FILES_AT_A_TIME = 64;
@@ -39,7 +39,7 @@ export async function writeExport(
   const records = new Map(znodes.map((znode) => [znode.path, { ...znode, data: undefined, sha256: znode.file && hashOf(znode.file) }]));
   const hasFile = (all: Iterable<readonly [string, { readonly sha256?: string | undefined }]>): Map<string, boolean> =>
     new Map([...all].map(([path, { sha256 }]) => [path, sha256 !== undefined]));
-  const [now, old] = [await layOut(hasFile(records), bytesMax), await layOut(hasFile(earlier ?? []), bytesMax)];
+  const [now, old] = [await layOut(hasFile(records), bytesMax, hashOf), await layOut(hasFile(earlier ?? []), bytesMax, hashOf)];
   const contents = new Map<string, Uint8Array | string>(now.pathFiles);
   for (const [location, path] of now.files) contents.set(location, records.get(path)?.file ?? '');
   const directories = new Set(now.directories);
@@ -85,8 +85,4 @@ function ignoring(...codes: readonly string[]): (error: unknown) => undefined {
   return (error) => {
     if (!codes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   };
-}
-
-export function hashOf(data: Uint8Array | string): string {
-  return createHash('sha256').update(data).digest('hex');
 }

@@ -10,7 +10,7 @@ import {
 } from '@grove/subtree/dist/export-layout';
 import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/dist/export-metadata';
 import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
-import { toHex } from '../bytes';
+import { sha256, toHex } from '../bytes';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
@@ -171,7 +171,7 @@ async function pathOf(location: string, root: string, files: Files): Promise<str
 
 async function pathOfAlias(alias: string, pathFile: string, files: Files): Promise<string> {
   const path = textOfFile(files.get(pathFile) ?? new Uint8Array(), pathFile.slice(1)).replace(/[\r\n]+$/, '');
-  if (path.startsWith('/') && (await aliasOf(path)) === alias) return path;
+  if (path.startsWith('/') && (await aliasOf(path, sha256)) === alias) return path;
   throw new Error(`${pathFile.slice(1)} is missing or was modified, so the znode's name is unknown. Export the subtree again.`);
 }
 

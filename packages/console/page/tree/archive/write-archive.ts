@@ -1,7 +1,7 @@
 import { METADATA_SUFFIX, layOut } from '@grove/subtree/dist/export-layout';
 import { formatMetadata } from '@grove/subtree/dist/export-metadata';
 import { zipSync, type Zippable } from 'fflate';
-import type { Bytes } from '../bytes';
+import { sha256, type Bytes } from '../bytes';
 import type { ZnodeRecord } from '../transfer/znode-record';
 
 /** Leaves space for the directory into which the archive is extracted, within macOS's limit of 1,023 bytes. */
@@ -25,7 +25,7 @@ export async function writeArchive(name: string, root: string, records: readonly
     records.map(({ path, data, isEmptyFile, children }) => [path, (data?.length ?? 0) > 0 || (isEmptyFile === true && children === 0)]),
   );
   // Some zip tools treat a backslash as a separator.
-  const { directories, files, pathFiles } = await layOut(hasFile, locationBytesMax, (each) => each.includes('\\'));
+  const { directories, files, pathFiles } = await layOut(hasFile, locationBytesMax, sha256, (each) => each.includes('\\'));
   const contents = new Map(records.map(({ path, data }) => [path, data]));
   for (const location of directories) add(`${location}/`, new Uint8Array(), DIRECTORY_MODE);
   for (const [location, path] of files) add(location, contents.get(path) ?? new Uint8Array());

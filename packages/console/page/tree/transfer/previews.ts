@@ -88,7 +88,6 @@ export async function readSubtree(cluster: Cluster, source: Source, task: Task):
   const znodes: Znode[] = [];
   const ephemerals: string[] = [];
   let dataBytes = 0;
-  await cluster.read({ type: 'sync', path: '/' });
   for await (const batch of readSource(cluster, { ...source, onEphemeral: (path) => ephemerals.push(path) })) {
     znodes.push(...batch);
     checkLimits(source.source, znodes.length, (dataBytes += dataBytesOf(batch)));

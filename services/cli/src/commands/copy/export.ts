@@ -61,6 +61,8 @@ async function isEmptyDirectory(directory: string): Promise<boolean> {
 
 function readZnodes(context: Context, root: string, skipHidden: boolean): Promise<ExportedZnode[]> {
   return withCluster(context, async (cluster, client) => {
+    // A sync fails if the cluster's state is not authoritative. A replica without a leader cannot sync.
+    if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
     await requireVisibleSubtree(context, client, root, skipHidden);
     const znodes: ExportedZnode[] = [];
     const progress = new Progress(context.terminal, 'read');

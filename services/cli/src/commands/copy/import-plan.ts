@@ -6,7 +6,7 @@ import type { Cluster, Step, Znode } from '@grove/subtree';
 import type { Acl, Stat } from '@grove/wire';
 import { CliError } from '../../errors/cli-error';
 import type { ScannedEntry } from '../../files/scan-directory';
-import { hashOf } from '../../files/write-export';
+import { hashOf } from '../../files/scan-directory';
 import { ImportAcls } from './import-acls';
 import { valuesOf } from './surplus-znodes';
 import type { Surplus } from './surplus-znodes';

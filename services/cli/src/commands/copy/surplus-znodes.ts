@@ -3,7 +3,7 @@ import { ErrorCode, SubtreeError, byDepth, deletePart, walk } from '@grove/subtr
 import type { Cluster } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { Stat } from '@grove/wire';
-import { hashOf } from '../../files/write-export';
+import { hashOf } from '../../files/scan-directory';
 import type { Progress } from '../../output/progress';
 
 export interface Surplus {
