@@ -11,8 +11,8 @@ const HOLD_MS = 50;
  */
 export class StallGuard {
   private frontEndResumedMs = -Infinity;
-  /** When the last completed hold began. It has cleared the writes and the stalls up to that time. */
-  private clearedMs = -Infinity;
+  /** When the last hold ended. That clears the earlier stalls, for the writes that had waited for `HOLD_MS`. */
+  private releasedMs = -Infinity;
   private isHolding = false;
 
   constructor(private readonly context: Context) {}
@@ -28,13 +28,13 @@ export class StallGuard {
 
   /** Returns true if a write that was queued at `queuedMs` must not be sent yet. The forwarder is then flushed after the hold. */
   holds(queuedMs: number): boolean {
-    if (!this.hasDelayed(queuedMs) || Math.max(queuedMs, this.resumedMs()) <= this.clearedMs) return false;
+    if (!this.hasDelayed(queuedMs) || Math.max(queuedMs + HOLD_MS, this.resumedMs()) <= this.releasedMs) return false;
     if (this.isHolding) return true;
     const { context } = this;
-    const startMs = context.nowMs();
     const release = (): void => {
       this.isHolding = false;
-      this.clearedMs = startMs;
+      // A stall during the hold must not repeat it, or else a replica that keeps stalling would never forward a write.
+      this.releasedMs = Math.max(this.resumedMs(), context.nowMs());
       context.forwarder.dropAbandoned();
       context.requestFlush();
     };

@@ -116,6 +116,18 @@ test("P8 a session's writes are dropped if its stream has closed, and take effec
   expect(client.attach(leader.id).do(create('/a'), { sequence: 2 }).code).toBe(ErrorCode.OK);
 });
 
+test('P13 a follower that runs only briefly between pauses still forwards writes', () => {
+  freeze(follower);
+  const sent = write(follower, '/starved');
+  for (let round = 0; round < 2; round += 1) {
+    cluster.clock.run(10);
+    follower.pause();
+    cluster.clock.run(800);
+    follower.resume();
+  }
+  expect(sent.code).toBe(ErrorCode.OK);
+});
+
 test('without a recent stall, a write is forwarded at once, also if its caller has half-closed', () => {
   freeze(follower);
   cluster.clock.run(2_000);
