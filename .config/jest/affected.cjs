@@ -88,7 +88,7 @@ exports.areas = [
       'compat/programs/released-settings',
     ],
   },
-  { name: 'the local cluster', paths: /packages\/local-cluster\/|deploy\/local\//, tests: packaging },
+  { name: 'the local cluster', paths: /packages\/local-cluster\/|deploy\/local\//, tests: [...packaging, 'compat/upgrade/local-cluster'] },
 
   {
     name: 'the console',

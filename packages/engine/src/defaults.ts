@@ -17,6 +17,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   startsClosed: false,
   featureLevel: FEATURE_LEVEL_NEWEST,
   featureLevelMin: FEATURE_LEVEL_MIN,
+  isLocalCluster: false,
   clusterName: 'grove',
   heartbeatIntervalMs: 100,
   electionTimeoutMsMin: 300,

@@ -18,6 +18,8 @@ export interface EngineOptions {
   /** The highest feature level that this replica supports, and the lowest at which it serves. Tests change them to emulate other versions. */
   readonly featureLevel: number;
   readonly featureLevelMin: number;
+  /** If true, one supervisor runs all replicas with the same version, so the cluster raises itself to `featureLevel` before it serves. */
+  readonly isLocalCluster: boolean;
   readonly clusterName: string;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMsMin: number;

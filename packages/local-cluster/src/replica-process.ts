@@ -39,8 +39,12 @@ export interface ProcessExit {
 /** Exit code of a replica whose configuration is invalid. Restarting such a replica would not help. */
 export const configErrorExitCode = 2;
 
-/** Limits the memory that glibc's allocator reserves for mostly idle threads. The Dockerfile sets the same value. */
-const replicaEnvironment = { MALLOC_ARENA_MAX: '2' };
+const replicaEnvironment = {
+  /** Limits the memory that glibc's allocator reserves for mostly idle threads. The Dockerfile sets the same value. */
+  MALLOC_ARENA_MAX: '2',
+  /** Makes the cluster raise its own feature level. */
+  GROVE_LOCAL_CLUSTER: 'true',
+};
 
 /** One run of a replica process, from spawn to exit. */
 export class ReplicaProcess {

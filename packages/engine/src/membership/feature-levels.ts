@@ -42,22 +42,27 @@ export class FeatureLevels {
     }
   }
 
-  /** True once the applied state has reached the minimum feature level. Until then, this replica serves no client. */
+  private get requiredLevel(): number {
+    const { options } = this.context;
+    return options.isLocalCluster ? options.featureLevel : options.featureLevelMin;
+  }
+
+  /** True once the applied state has reached the required feature level. Until then, this replica serves no client. */
   get isServable(): boolean {
-    return this.context.tree.featureLevel >= this.context.options.featureLevelMin;
+    return this.context.tree.featureLevel >= this.requiredLevel;
   }
 
   /** Logs once that this replica follows a leader of an older version, which does not raise the level by itself. */
   poll(): void {
-    const { apply, host, lease, options, raft, tree } = this.context;
-    const isStuck = !this.isServable && lease.wasValid && raft.leader !== null && apply.unappliedLevel < options.featureLevelMin;
-    const problem = isStuck ? levelTooLow(tree.featureLevel, options) : null;
+    const { apply, host, lease, raft, tree } = this.context;
+    const isStuck = !this.isServable && lease.wasValid && raft.leader !== null && apply.unappliedLevel < this.requiredLevel;
+    const problem = isStuck ? levelTooLow(tree.featureLevel, this.requiredLevel) : null;
     if (problem !== null && this.problem === null) host.log('warn', problem);
     this.problem = problem;
   }
 
   /**
-   * Called when this replica is elected leader. Raises old data to the minimum feature level, and a new cluster to the level that its
+   * Called when this replica is elected leader. Raises old data to the required feature level, and a new cluster to the level that its
    * bootstrap decided. That block precedes every other entry of this leader, so none of them is applied at a lower level. The same block
    * closes a new cluster, so no crash can leave it open.
    */
@@ -69,7 +74,7 @@ export class FeatureLevels {
     const isClosed = isNewCluster && decision.isClosed;
     // This replica may have been downgraded since the bootstrap.
     const firstLevel = isNewCluster ? Math.min(decision.featureLevel, options.featureLevel) : 0;
-    const level = Math.max(options.featureLevelMin, firstLevel, isClosed ? CLOSED_LEVEL_MIN : 0);
+    const level = Math.max(this.requiredLevel, firstLevel, isClosed ? CLOSED_LEVEL_MIN : 0);
     if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level, isClosed);
   }
 

@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL_MIN } from '@grove/tree';
+import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { awaitSuccess, requestChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
@@ -145,4 +145,18 @@ describe('a rolling upgrade of a cluster that was never raised', () => {
     expect(empty.engine?.status().levelProblem).toBeUndefined();
     expectRaised(cluster);
   });
+});
+
+test.each([1, FEATURE_LEVEL_MIN])('a local cluster at level %i raises itself to the newest level before any replica is ready', (level) => {
+  const cluster = oldCluster(level);
+  for (const replica of cluster.replicas) replica.kill();
+  for (const replica of cluster.replicas) restart(replica, { isLocalCluster: true });
+  const ready = () => cluster.replicas.flatMap(({ engine }) => (engine?.isReady === true ? [engine.status().featureLevel] : []));
+  for (let ms = 0; ms < 10_000 && ready().length < 3; ms++) {
+    cluster.clock.run(1);
+    expect(ready().filter((each) => each !== FEATURE_LEVEL_NEWEST)).toEqual([]);
+  }
+  expect(ready()).toHaveLength(3);
+  expect(new TestClient(cluster).open(1).do(create('/old')).code).toBe(ErrorCode.NODEEXISTS);
+  cluster.assertHealthy();
 });

@@ -13,7 +13,7 @@ const POLL_MS = 500;
 const LEVEL_QUERY = { version: null, joining: [], leaving: [], members: null, featureLevel: 1, dryRun: true };
 
 /** Returns the cause and the remedies for a replica that cannot serve because its cluster is at `level`. */
-export function levelTooLow(level: number, { featureLevelMin }: EngineOptions): string {
+export function levelTooLow(level: number, featureLevelMin: number): string {
   return (
     `the data is at feature level ${Math.max(1, level)}, but this version requires level ${featureLevelMin}. ` +
     `If the other replicas run 0.5.0, run \`grove member raise ${featureLevelMin}\`; this replica then joins them. ` +
@@ -54,7 +54,7 @@ export class UpgradeGate {
     startConfig: ClusterConfig,
     private readonly onOpen: () => void,
   ) {
-    this.problem = levelTooLow(storedLevel(recovered) ?? 0, options);
+    this.problem = levelTooLow(storedLevel(recovered) ?? 0, options.featureLevelMin);
     const { blocks, snapshot } = recovered;
     this.config = blocks.filter(({ type }) => type === 'config').at(-1)?.config ?? snapshot?.meta.config ?? startConfig;
   }

@@ -118,7 +118,9 @@ function buildConfiguration(values: SettingValues, environment: Environment, hos
   const tls = tlsSettings(values);
   const preferredLeaders = parsePreferredLeaders(values['preferred-leaders']);
   const moves = parseMoves(values, bootstrap.initialMembers);
-  const engine = { ...defaultEngineOptions, ...optionsOf(values, 'engine'), ...tuningOf(environment, 'engine') };
+  // This is not a setting, because only packages/local-cluster can promise that no replica runs another version.
+  const isLocalCluster = environment['GROVE_LOCAL_CLUSTER'] === 'true';
+  const engine = { ...defaultEngineOptions, isLocalCluster, ...optionsOf(values, 'engine'), ...tuningOf(environment, 'engine') };
   return {
     ...optionsOf(values, ''),
     engine: { ...engine, ...bootstrap, ...moves, preferredLeaders, superuserDigest, startsClosed: tls.client !== null && !values.form },
