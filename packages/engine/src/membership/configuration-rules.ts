@@ -96,12 +96,13 @@ export function applyChange(config: ClusterConfig, change: MembershipChange): Cl
     members.set(replica, { id: replica, incarnation, voter: false, observer: true, peerAddress, clientAddress });
   }
   for (const id of promoting) edit(members, id, ({ observer: _, ...member }) => member);
-  for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
-  // If no learner is waiting to become a voter, no voter can be marked as being replaced.
-  if (![...members.values()].some(isNew)) {
-    if (replacing.length > 0) return 'these voters cannot be replaced because no new member is joining; remove them instead';
+  // The marks do not say which new member replaces which voter. With fewer new members, a voter could leave without a successor.
+  const newCount = [...members.values()].filter(isNew).length;
+  if (newCount < config.members.filter(isNew).length) {
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
   }
+  if (newCount === 0 && replacing.length > 0) return 'these voters cannot be replaced because no new member is joining; remove them instead';
+  for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
   const after = [...members.values()].sort((a, b) => a.id - b.id);
   const addresses = after.flatMap(({ peerAddress, clientAddress }) => [peerAddress, clientAddress]);
   const duplicate = addresses.find((address, at) => addresses.indexOf(address) !== at);

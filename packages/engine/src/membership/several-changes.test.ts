@@ -52,6 +52,14 @@ test('a voter being replaced stays if its replacement is removed', () => {
   expect(members.every(({ voter, replaced }) => voter && replaced !== true)).toBe(true);
 });
 
+test('removing one of two new members cancels both replacements, so that no voter leaves without a successor', () => {
+  const { testCluster, follower } = cluster();
+  awaitSuccess(testCluster, requestChange(follower, { joining: [address(4)], replacing: [1] }));
+  awaitSuccess(testCluster, requestChange(follower, { joining: [address(5)], replacing: [2] }));
+  const { members } = awaitSuccess(testCluster, requestChange(follower, { leaving: [5] }));
+  expect(members.map(({ replica, replaced }) => [replica, replaced === true])).toEqual([1, 2, 3, 4].map((id) => [id, false]));
+});
+
 test('removes two of five voters at once, including the leader that receives the request', () => {
   const { testCluster, leader, follower } = cluster(5);
   const left = awaitSuccess(testCluster, requestChange(leader, { leaving: [leader.id, follower.id] }));
