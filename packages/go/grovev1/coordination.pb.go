@@ -111,8 +111,8 @@ const (
 	// the session, open a new session. Unary calls never return this error.
 	ErrorCode_ERROR_CODE_SESSIONMOVED ErrorCode = -118
 	// The replica has no leader and serves only local reads. Connect to another replica, or retry
-	// after a leader has been elected. Every replica also returns this error for writes until a
-	// migration from ZooKeeper has finished.
+	// after a leader has been elected. Every replica also returns this error for writes during a
+	// migration, and for linearizable reads and `sync` while ZooKeeper is authoritative.
 	ErrorCode_ERROR_CODE_NOTREADONLY ErrorCode = -119
 	// Reserved for ZooKeeper compatibility; callers need not handle it. Grove has no local sessions.
 	ErrorCode_ERROR_CODE_EPHEMERALONLOCALSESSION ErrorCode = -120
@@ -4382,7 +4382,7 @@ type SetQuotaRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The absolute path of the subtree's root.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// The new limits, which replace all previous limits.
+	// The new limits, which replace all previous limits. From feature level 9, a limit of -2 keeps its current value.
 	Quota *Quota `protobuf:"bytes,2,opt,name=quota,proto3" json:"quota,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
