@@ -21,15 +21,17 @@ async function expectAbandonedWritesDropped(cluster: GroveCluster, follower: num
   const [healthy, endpoint] = [cluster.endpoint(await cluster.leader()), cluster.endpoint(follower)];
   const client = await connect({ endpoints: healthy });
   const frozen = new UnaryClient(endpoint);
-  const paths = ['http', 'json', 'grpc', 'cli', 'half-closed'].map((name) => `${root}/${name}`);
-  for (const path of [...paths, `${root}/queue`]) await client.put(path, 'initial', { parents: true });
+  const paths = ['http', 'json', 'grpc', 'half-closed'].map((name) => `${root}/${name}`);
+  const parents = [`${root}/queue`, `${root}/cli`];
+  for (const path of [...paths, ...parents]) await client.put(path, 'initial', { parents: true });
   const request = (method: string, target: string, body: string, signal: AbortSignal | null = AbortSignal.timeout(GIVE_UP_MS)) =>
     fetch(`http://${endpoint}${target}`, { method, body, signal, headers: { 'content-type': 'application/json' } });
   const env = { ...process.env, HOME: join(cluster.dataDirectory(follower), '..') };
   const shell = spawn(process.execPath, [GROVE, '--endpoints', endpoint, 'shell'], { env });
   const signalAll = (signal: NodeJS.Signals): void => pids.forEach((pid) => process.kill(pid, signal));
   try {
-    shell.stdin.write(`create ${root}/shell\n`);
+    // Only ephemeral znodes use the shell's lasting session. Any other line would wait for a new one, and send no write.
+    shell.stdin.write(`create -e ${root}/shell\n`);
     await until('the shell has a session', 20_000, async () => (await client.exists(`${root}/shell`)) !== null);
     await frozen.sync();
     signalAll('SIGSTOP');
@@ -39,7 +41,7 @@ async function expectAbandonedWritesDropped(cluster: GroveCluster, follower: num
       createConnection(Number(port), hostname).end(`PUT /v1/nodes${root}/half-closed HTTP/1.1\r\nhost: a\r\ncontent-length: 3\r\n\r\nold`),
     );
     const waiting = request('PUT', `/v1/nodes${root}/waiting`, 'waited', null);
-    shell.stdin.write(`set ${root}/cli old\n`);
+    shell.stdin.write(`create -e ${root}/cli/late\n`);
     const item = { path: `${root}/queue`, id: randomBytes(16).toString('base64') };
     const givenUp = await Promise.allSettled([
       request('PUT', `/v1/nodes${root}/http`, 'old'),
@@ -65,8 +67,11 @@ async function expectAbandonedWritesDropped(cluster: GroveCluster, follower: num
     );
     expect(later.status).toBe(200);
     await client.sync();
-    const stored = await Promise.all([...paths, `${root}/queue`].map((path) => client.getData(path)));
-    expect(stored.map(({ text: value, stat }) => [value, stat.numChildren])).toEqual([...paths.map(() => ['new', 0]), ['initial', 0]]);
+    const stored = await Promise.all([...paths, ...parents].map((path) => client.getData(path)));
+    expect(stored.map(({ text: value, stat }) => [value, stat.numChildren])).toEqual([
+      ...paths.map(() => ['new', 0]),
+      ...parents.map(() => ['initial', 0]),
+    ]);
     expect(refusal).toMatch(/^HTTP.1.1 503 .*the write was not applied/s);
   } finally {
     signalAll('SIGCONT');
