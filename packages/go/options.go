@@ -113,6 +113,7 @@ type options struct {
 	version             *int32
 	mzxid               *int64
 	recursive           bool
+	breakLocks          bool
 
 	linearizable bool
 	// needsLeader keeps a read from being served by a replica that has no leader.
@@ -250,6 +251,9 @@ func IfAbsent() PutOption { return IfMzxid(-1) }
 
 // Recursive includes all descendants.
 func Recursive() RecursiveOption { return setter(func(o *options) { o.recursive = true }) }
+
+// BreakLocks lets a [Recursive] delete remove live lock nodes, which can leave their locks with two holders.
+func BreakLocks() DeleteOption { return setter(func(o *options) { o.breakLocks = true }) }
 
 // Linearizable makes a read see every write that completed before it began, at the cost of a round trip to the leader.
 func Linearizable() ReadOption { return setter(func(o *options) { o.linearizable = true }) }

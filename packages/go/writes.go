@@ -102,7 +102,8 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 }
 
 // Delete deletes a znode. It fails with [ErrNotEmpty] if the znode has children, unless it is [Recursive]. A recursive
-// delete is atomic, and limited to 10,000 znodes. It fails with [ErrNotEmpty] if the subtree contains a live lock node.
+// delete is atomic, and limited to 10,000 znodes. It fails with [ErrNotEmpty] if the subtree contains a live lock node; see
+// [BreakLocks].
 func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) error {
 	_, err := c.blocking().Delete(ctx, path, opts...).waitRetrying()
 	return err
@@ -117,7 +118,7 @@ func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption)
 }
 
 func deleteRequest(path string, o *options) *pb.DeleteRequest {
-	return &pb.DeleteRequest{Path: path, Version: o.version, Subtree: o.recursive, ExpectedMzxid: o.mzxid}
+	return &pb.DeleteRequest{Path: path, Version: o.version, Subtree: o.recursive, BreakLocks: o.breakLocks, ExpectedMzxid: o.mzxid}
 }
 
 // AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN.

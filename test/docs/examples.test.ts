@@ -101,7 +101,7 @@ describe('examples in the manual', () => {
     directory = mkdtempSync(join(tmpdir(), 'grove-example-'));
     grove = await recipes.connectRecipes({ endpoints: replica.endpoints });
     const { children } = await grove.client.getChildren('/');
-    for (const name of children) if (name !== 'zookeeper') await grove.client.delete(`/${name}`, { subtree: true });
+    for (const name of children) if (name !== 'zookeeper') await grove.client.delete(`/${name}`, { subtree: true, breakLocks: true });
   });
   afterEach(async () => {
     await grove.close();

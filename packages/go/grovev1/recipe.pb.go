@@ -36,7 +36,7 @@ const (
 	HoldKind_HOLD_KIND_READ HoldKind = 2
 	// A write lock. Granted to the first caller in the queue.
 	HoldKind_HOLD_KIND_WRITE HoldKind = 3
-	// A semaphore permit. Granted if fewer than `permits` callers are ahead in the queue.
+	// A semaphore permit. Granted if the caller and those ahead of it exceed none of their numbers of `permits`.
 	HoldKind_HOLD_KIND_SEMAPHORE HoldKind = 4
 	// A service instance registration. Always granted immediately.
 	HoldKind_HOLD_KIND_INSTANCE HoldKind = 5
@@ -157,8 +157,8 @@ type HoldRequest struct {
 	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	// The kind of lock.
 	Kind HoldKind `protobuf:"varint,3,opt,name=kind,proto3,enum=grove.v1.HoldKind" json:"kind,omitempty"`
-	// For a semaphore: the maximum number of holders. If callers pass different values, the server uses each caller's own
-	// value to decide whether that caller gets a permit.
+	// For a semaphore: the maximum number of holders. If callers pass different values, the smallest value of the caller and
+	// of those ahead of it applies.
 	Permits int32 `protobuf:"varint,4,opt,name=permits,proto3" json:"permits,omitempty"`
 	// The lock node expires after this many milliseconds without a call; 0 for the server's default
 	// session timeout (normally 10 seconds). Clamped like a session timeout. Only the value in the

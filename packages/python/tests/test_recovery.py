@@ -71,7 +71,7 @@ def operator(replica: Replica) -> Iterator[Operator]:
         (operator := Operator(replica, client)).set_policy()
         client.create("/t")
         yield operator
-        client.delete("/t", subtree=True)
+        client.delete("/t", subtree=True, break_locks=True)
 
 
 @pytest.fixture

@@ -86,7 +86,7 @@ export interface ClientOperations {
   put: [WithData & { parents?: boolean; expectedMzxid?: number }, { stat: Stat; created: boolean }];
   increment: [AtPath, { value: number }];
   counterAdd: [AtPath, object];
-  delete: [AtPath & { version?: number; subtree?: boolean }, object];
+  delete: [AtPath & { version?: number; subtree?: boolean; breakLocks?: boolean }, object];
   multi: [{ parts: MultiPart[] }, { results: { path?: string; data?: string; stat?: Stat }[] }];
   sync: [AtPath, object];
   getEphemerals: [{ prefix: string }, { paths: readonly string[] }];

@@ -76,7 +76,12 @@ def set(path: str, data: Data, *, version: int | None = None) -> Operation:
 
 
 def delete(
-    path: str, *, version: int | None = None, expected_mzxid: int | None = None, subtree: bool = False
+    path: str,
+    *,
+    version: int | None = None,
+    expected_mzxid: int | None = None,
+    subtree: bool = False,
+    break_locks: bool = False,
 ) -> Operation:
     """Deletes a znode."""
     request = pb.DeleteRequest(
@@ -84,6 +89,7 @@ def delete(
         version=checked_condition("version", version),
         expected_mzxid=checked_condition("expected_mzxid", expected_mzxid),
         subtree=checked_flag("subtree", subtree),
+        break_locks=checked_flag("break_locks", break_locks),
     )
     return Operation(path, pb.MultiPart(delete=request))
 

@@ -26,7 +26,6 @@ from . import (
     Client,
     NoAuthError,
     NoNodeError,
-    NotEmptyError,
     Permission,
     Quota,
     connect,
@@ -232,12 +231,11 @@ def _delete_znodes(client: Client, baseline: _Baseline) -> None:
     for path in reserved + [f"/{name}" for name in client.children("/") if name != "zookeeper"]:
         with contextlib.suppress(NoNodeError):
             try:
-                client.delete(path, subtree=True)
-            except BadArgumentsError, NotEmptyError:
-                # The subtree is too large for one write, or contains a lock node, which must be deleted by its name.
-                nodes = reversed(client.get_subtree(path, with_data=False).nodes.items())
-                deletions = [client.pipeline.delete(each, subtree=n.stat.kind != "ephemeral") for each, n in nodes]
-                for deletion in deletions:
+                client.delete(path, subtree=True, break_locks=True)
+            except BadArgumentsError:
+                # The subtree is too large for one write.
+                paths = reversed(client.get_subtree(path, with_data=False).nodes)
+                for deletion in [client.pipeline.delete(each, subtree=True, break_locks=True) for each in paths]:
                     with contextlib.suppress(NoNodeError):
                         deletion.result()
 

@@ -166,6 +166,7 @@ func (c *client) createOptions(ctx context.Context, r *request) (options []grove
 
 func deleteOptions(r *request) (options []grove.DeleteOption) {
 	when[grove.DeleteOption](&options, r.Subtree, grove.Recursive())
+	when(&options, r.BreakLocks, grove.BreakLocks())
 	if r.Version != nil {
 		options = append(options, grove.IfVersion(*r.Version))
 	}

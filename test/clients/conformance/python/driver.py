@@ -168,7 +168,8 @@ class Driver:
                 node = await call(client.update, path, lambda old: str(int(old.text) + 1 if old else 1))
                 return {"value": int(node.text)}
             case "delete":
-                await call(client.delete, path, version=version, subtree=request.get("subtree", False))
+                is_subtree, break_locks = request.get("subtree", False), request.get("breakLocks", False)
+                await call(client.delete, path, version=version, subtree=is_subtree, break_locks=break_locks)
             case "multi":
                 results = await call(client.multi, [messages.operation_of(part, session) for part in request["parts"]])
                 return {"results": [result_json(result) for result in results]}

@@ -120,6 +120,14 @@ export const lockScenarios: Scenarios = {
     for (const lock of [first, ...(await Promise.all(waiting))]) await lock.ask('release');
   },
 
+  'P12: a subtree with a held lock is deleted only if the request breaks locks': async ({ admin, client, connect, root }) => {
+    const [path, holder] = [`${root}/app`, await connect()];
+    await holder.open('lock', { path: `${path}/lock` });
+    expect((await failure(client.call('delete', { path, subtree: true }), 'NOTEMPTY')).message).toContain('live lock node');
+    await client.call('delete', { path, subtree: true, breakLocks: true });
+    expect(await admin.exists(path, { consistency: 'linearizable' })).toBeNull();
+  },
+
   'a parent that a lock has created becomes persistent if it is written to': async ({ admin, client, root }) => {
     const lock = await client.open('lock', { path: `${root}/app/locks/job` });
     expect((await admin.put(`${root}/app`, 'config')).stat.kind).toBe('persistent');

@@ -178,10 +178,13 @@ class Pipeline:
         version: int | None = None,
         expected_mzxid: int | None = None,
         subtree: bool = False,
+        break_locks: bool = False,
         timeout: float | None = None,
     ) -> Pending[int]:
         """Starts `Client.delete`."""
-        write = op.delete(path, version=version, expected_mzxid=expected_mzxid, subtree=subtree)._part.delete
+        write = op.delete(
+            path, version=version, expected_mzxid=expected_mzxid, subtree=subtree, break_locks=break_locks
+        )._part.delete
         exchange = self._connection.new_write(pb.Request(delete=write), path, self._connection.deadline(timeout))
         return Pending(self._connection, exchange, lambda answer: answer.delete.deleted)
 

@@ -237,14 +237,21 @@ class Tree:
         version: int | None = None,
         expected_mzxid: int | None = None,
         subtree: bool = False,
+        break_locks: bool = False,
         timeout: float | None = None,
     ) -> int:
         """Deletes a znode or, with `subtree`, also its descendants, atomically. Returns the number of znodes deleted.
 
-        Raises BadVersionError if `version` or `expected_mzxid` does not match the znode's Stat.
+        Raises BadVersionError if `version` or `expected_mzxid` does not match the znode's Stat. Raises NotEmptyError if
+        the subtree contains a live lock node, unless `break_locks` is set, which can leave the lock with two holders.
         """
         pending = self.pipeline.delete(
-            path, version=version, expected_mzxid=expected_mzxid, subtree=subtree, timeout=timeout
+            path,
+            version=version,
+            expected_mzxid=expected_mzxid,
+            subtree=subtree,
+            break_locks=break_locks,
+            timeout=timeout,
         )
         return await pending._repeated()
 

@@ -252,11 +252,17 @@ public sealed class Znodes permits GroveClient {
 
     /** Deletes a znode and its descendants, atomically. Fails with NOTEMPTY if they include a live lock node. */
     public void deleteSubtree(String path) throws InterruptedException {
+        deleteSubtree(path, false);
+    }
+
+    /** With {@code breakLocks}, also deletes live lock nodes, which can leave their locks with two holders. */
+    public void deleteSubtree(String path, boolean breakLocks) throws InterruptedException {
         write(
                 getDeleteMethod(),
                 DeleteRequest.newBuilder()
                         .setPath(absolute(path))
                         .setSubtree(true)
+                        .setBreakLocks(breakLocks)
                         .build(),
                 path,
                 false);

@@ -48,7 +48,7 @@ final class Tree {
                         Long.parseLong(znodes.update(path, Tree::increment).text()));
             case "delete" -> {
                 if (request.flag("subtree")) {
-                    znodes.deleteSubtree(path);
+                    znodes.deleteSubtree(path, request.flag("breakLocks"));
                 } else {
                     znodes.delete(path, request.number("version"));
                 }
