@@ -417,7 +417,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await cluster.kill(3);
       await header('degraded').getByText('2 of 3 replicas are up').waitFor();
       await cluster.kill(2);
-      await header('down').getByText('No leader: 1 of 3 replicas are up').waitFor();
+      await header('down').getByText('No leader: 1 of 3 replicas respond').waitFor();
       await page.getByText('This is the last known state, because no leader is reachable').waitFor();
       // A page that is opened during the outage starts with the remedy.
       await goTo('/');

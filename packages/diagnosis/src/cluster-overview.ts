@@ -61,7 +61,7 @@ export function replicaCountText(cluster: ClusterOverview): string {
   }
   const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
   const up = probed.filter((each) => isResponding(each) && isCounted(each.replica) && (leader === 0 || isUp(cluster, each)));
-  return `${up.length} of ${members.length || probed.length} replicas are up`;
+  return `${up.length} of ${members.length || probed.length} replicas ${leader === 0 ? 'respond' : 'are up'}`;
 }
 
 /** Returns the highest commit index that any replica reports. */

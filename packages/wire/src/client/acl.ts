@@ -17,7 +17,7 @@ export interface Identity {
   readonly id: string;
 }
 
-/** An ACL entry, which grants permissions on one znode to one identity. ACLs are not inherited. */
+/** An ACL entry, which grants permissions on one znode to one identity. Only the znodes of recipes inherit an ACL. */
 export interface Acl {
   /** A bit mask of {@link Right} values. */
   readonly rights: number;

@@ -103,8 +103,8 @@ Effects:
   - All sessions are closed, which deletes their ephemeral znodes and releases their locks.
   - New zxids are far higher than any that the old cluster issued.
   - Sequential names skip at least a million numbers, also under parents that are created later.
-  - The access policy returns to the source's state. Certificate revocations are kept if --data-dir or
-    the continuous backup has them. Repeat any other revocation, removal of a user or password change.
+  - The access policy returns to the source's state. Certificate revocations are kept if --data-dir or a
+    continuous backup in --from has them. Repeat any other revocation, removal of a user or password change.
   - Resuming a watch from an old cursor fails with COMPACTED, so the client must read the data again.
   - A former member that returns with its old data is rejected.
 

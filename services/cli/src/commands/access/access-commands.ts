@@ -119,7 +119,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(
     access,
     'remove',
-    'open the cluster to every client: delete the access policy and all users, leaving only znode ACLs in effect',
+    'open the cluster to every client: delete the access policy with all users and revocations, leaving only znode ACLs in effect',
     removePolicy,
   ).option('--force', 'confirm that you want to delete the policy and all users');
 

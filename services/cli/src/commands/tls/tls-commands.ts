@@ -25,8 +25,8 @@ Examples:
 
 const revokeHelp = `
 A name selects the client's certificates, and is refused if several of its keys are valid: name their files instead.
-A revocation is permanent and applies to the key, so it covers renewed certificates too. To give the client a new
-key, run "grove tls client NAME --force". The certificate of a replica cannot be revoked.`;
+A revocation lasts as long as the access policy. It applies to the key, so it covers renewed certificates too.
+To give the client a new key, run "grove tls client NAME --force". A replica's certificate cannot be revoked.`;
 
 const DAYS = 365;
 const DIR = ['--dir <dir>', 'directory of the CAs and certificates', 'grove-tls'] as const;
