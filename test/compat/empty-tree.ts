@@ -9,7 +9,9 @@ export async function emptyTree(endpoints: readonly string[], ...auth: readonly 
     const policy = await client.exists(POLICY_PATH);
     if (policy !== null) await client.delete(POLICY_PATH, { version: policy.version });
     const { children } = await client.getChildren('/');
-    const deletions = children.filter((name) => name !== 'zookeeper').map((name) => client.delete(`/${name}`, { subtree: true }));
+    const deletions = children
+      .filter((name) => name !== 'zookeeper')
+      .map((name) => client.delete(`/${name}`, { subtree: true, breakLocks: true }));
     // The reaper may delete an empty container first, so the result is checked instead of each deletion.
     await Promise.allSettled(deletions);
     expect((await client.getChildren('/')).children).toEqual(['zookeeper']);

@@ -6,9 +6,9 @@ const VOLATILE =
   /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$|^timeMs$/i;
 /**
  * More fields that are compared by type only: times, fencing tokens, keys, sizes of backup files, the feature level of a new cluster, the CLI's
- * version, and message texts.
+ * version, message texts, and the commands that undo an import.
  */
-const UNPINNED = /^(since|time|validUntil|saved|seconds|ageSeconds|recoverySeconds|token|key|fileBytes|featureLevel|client|message)$/;
+const UNPINNED = /^(since|time|validUntil|saved|seconds|ageSeconds|recoverySeconds|token|key|fileBytes|featureLevel|client|message|undo)$/;
 
 /** Returns the output as a script would parse it: one JSON value, JSON lines, or else the raw text. */
 function parseOutput({ args, meanwhile }: Step, { out }: StepResult): unknown {
@@ -28,7 +28,6 @@ function parseOutput({ args, meanwhile }: Step, { out }: StepResult): unknown {
     if (typeof value !== 'string') return value;
     return value
       .replace(/127\.0\.0\.1:\d{5}/g, 'HOST')
-      .replace(/--at \d+/, '--at ZXID')
       .replace(/\d{8}T\d{6}Z-\d+/, 'TIME-ZXID')
       .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/, 'UUID');
   };

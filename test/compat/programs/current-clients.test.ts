@@ -1,5 +1,6 @@
 import { connect } from '@grove/client';
-import { driverPrograms } from '../../clients/conformance/driver-programs';
+import { Driver } from '../../clients/conformance/driver';
+import { driverPrograms, type DriverProgram } from '../../clients/conformance/driver-programs';
 import type { Scenarios } from '../../clients/conformance/scenario';
 import { describeScenarios } from '../../clients/conformance/scenario-runner';
 import { clientNameScenarios } from '../../clients/conformance/scenarios/client-names';
@@ -42,6 +43,21 @@ async function startReleased(): Promise<TestClusters> {
   return { main, admin, close } as TestClusters;
 }
 
-describe('the current clients with a replica of the latest release', () => {
-  describeScenarios(table, startReleased, driverPrograms());
+const isTypeScript = ({ name }: DriverProgram): boolean => name === 'typescript';
+
+describe('the current TypeScript client with a replica of the latest release', () => {
+  describeScenarios(table, startReleased, driverPrograms().filter(isTypeScript));
+});
+
+test('the other current clients refuse a replica of the latest release, and name the remedy', async () => {
+  const released = await startReleased();
+  try {
+    for (const program of driverPrograms().filter((each) => !isTypeScript(each))) {
+      const driver = new Driver(program);
+      const connecting = driver.connect({ endpoints: released.main.endpoints() }).finally(() => driver.end());
+      await expect(connecting).rejects.toThrow(/UNIMPLEMENTED.*requires level 9.*grove member raise/);
+    }
+  } finally {
+    await released.close();
+  }
 });

@@ -33,6 +33,16 @@ const LARGE_RESPONSE: Operation = {
     { type: 'delete', path: '/large', version: null },
   ],
 };
+const EMPTY = { data: new Uint8Array(0), sequential: false } as const;
+/** Writes whose effect changes at feature level 9: a recipe's parents and lock nodes, writes to those parents, and their deletion. */
+const RECIPE_WRITES: readonly Operation[] = [
+  { type: 'create', path: '/app/lock', ...EMPTY, kind: 'container', parents: true, forRecipe: true },
+  { type: 'create', path: '/app/lock/holder-lock-', ...EMPTY, kind: 'ephemeral', sequential: true, parents: true, forRecipe: true },
+  { type: 'setData', path: '/app', data: Uint8Array.of(1), version: null },
+  { type: 'setAcl', path: '/app', acl: [{ ...NO_PERMISSIONS, rights: 15 }], aversion: null },
+  { type: 'delete', path: '/app', version: null, subtree: true },
+  { type: 'delete', path: '/app', version: null, subtree: true, breakLocks: true },
+];
 
 export interface RandomEntry {
   readonly timeMs: number;
@@ -215,9 +225,10 @@ export class RandomEntries {
     return { ...numbers, kind: EntryKind.command, operation: this.operation(operation) };
   }
 
-  /** Encodes an operation, sometimes with fields of a later feature level and sometimes corrupted. */
+  /** Encodes an operation, which is sometimes replaced, extended with fields of a later feature level, or corrupted. */
   private operation(operation: Operation): Uint8Array {
     const { random } = this;
+    if (random.chance(0.1)) return encodeOperation(random.pick(RECIPE_WRITES));
     if (operation.type === 'delete' && this.featureLevel >= Feature.expectedMzxid && random.chance(0.2)) {
       return encodeOperation({ ...operation, expectedMzxid: 1 + random.below(50) });
     }

@@ -20,8 +20,8 @@ export interface ClientLoadOptions {
   readonly closed: AbortSignal;
   /** An existing znode under which the load writes. */
   readonly root: string;
-  /** The number of session clients. The load also runs the same number of unary clients. */
-  readonly clients: number;
+  readonly sessionClients: number;
+  readonly unaryClients: number;
 }
 
 type Write = (path: string, data: Buffer) => Promise<void>;
@@ -41,8 +41,10 @@ export class ClientLoad {
   private readonly work: readonly Promise<void>[];
 
   constructor(private readonly options: ClientLoadOptions) {
-    const turns = Array.from({ length: options.clients }, (_, turn) => turn);
-    this.work = [...turns.map((turn) => this.inSession(turn)), ...turns.map((turn) => this.bySingleCalls(turn))];
+    this.work = [
+      ...Array.from({ length: options.sessionClients }, (_, turn) => this.inSession(turn)),
+      ...Array.from({ length: options.unaryClients }, (_, turn) => this.bySingleCalls(turn)),
+    ];
   }
 
   /** Stops sending and waits for in-flight calls. */

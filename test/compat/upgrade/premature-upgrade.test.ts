@@ -1,6 +1,7 @@
 import { FEATURE_LEVEL_MIN } from '@grove/tree';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import { grove } from '../../cluster/grove-command';
+import { tuningEnvironment } from '../../cluster/tuning';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { openRecording, SUPERUSER_AUTH } from '../data-directory/recorded-cluster';
@@ -10,6 +11,8 @@ import { ClientLoad } from './client-load';
 const WAIT_MS = 20_000;
 const AS_SUPERUSER = ['--auth', `${SUPERUSER_AUTH.scheme}:${SUPERUSER_AUTH.credential}`];
 const REMEDIES = /grove member raise.*stop all replicas.*backup/;
+/** Makes the latest release serve below the minimum level, as 0.5.0 did. */
+const AS_0_5_0 = tuningEnvironment({ engine: { featureLevel: 7, featureLevelMin: 0 } });
 
 test.each([
   ['8de901c', 1],
@@ -18,19 +21,28 @@ test.each([
   'a rolling upgrade of a cluster that %s left at level %i waits for the raise, and loses nothing',
   async (commit, level) => {
     const released = releasedProgram(ReleasedFile.replica);
-    const { cluster } = await openRecording(commit, 'three.br', 3);
+    let settings = AS_0_5_0;
+    const { cluster } = await openRecording(commit, 'three.br', 3, { settings: () => settings });
     for (const id of cluster.ids) cluster.startReplica(id, released);
     await cluster.waitReady();
     const unary = new UnaryClient(cluster.endpoint(1));
     await unary.create('/kinds/load');
     unary.close();
-    const load = new ClientLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/kinds/load', clients: 1 });
+    // The released library refuses a cluster below the minimum level.
+    const load = new ClientLoad({
+      endpoints: cluster.endpoints(),
+      closed: cluster.closed,
+      root: '/kinds/load',
+      sessionClients: 0,
+      unaryClients: 2,
+    });
     const writesContinue = async (): Promise<void> => {
       const before = load.acknowledged.size;
       await until('writes continue', WAIT_MS, () => load.acknowledged.size >= before + 50);
     };
     const restart = async (id: number, program?: string): Promise<void> => {
       expect(await cluster.stopReplica(id)).toEqual({ code: 0, signal: null });
+      settings = program === released ? AS_0_5_0 : {};
       cluster.startReplica(id, program);
     };
     const expectWaiting = async (): Promise<void> => {

@@ -25,7 +25,7 @@ test('a rolling upgrade from the latest release, a rollback, and an upgrade with
     const client = await connect({ endpoints, sessionTimeoutMs: 30_000 });
     await client.create('/session', new Uint8Array(0), { ephemeral: true });
     const { token } = await hold(cluster.endpoint(1), LOCK);
-    const load = new ClientLoad({ endpoints, closed: cluster.closed, root: '/load', clients: 3 });
+    const load = new ClientLoad({ endpoints, closed: cluster.closed, root: '/load', sessionClients: 3, unaryClients: 3 });
 
     for (const program of [REPLICA_PROGRAM, released, REPLICA_PROGRAM]) {
       for (const id of cluster.ids) {
