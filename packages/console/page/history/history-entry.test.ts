@@ -1,6 +1,6 @@
 import type { ChangeType } from './history-calls';
 import { addToEntries, CHANGES_KEPT, HistoryEntry, type ListedChange } from './history-entry';
-import { restoreTargetOf, ROOTS_MAX } from './restore-target';
+import { restoreTargetOf, ROOTS_MAX, unrelatedPathsOf } from './restore-target';
 
 const types: Readonly<Record<string, ChangeType>> = { '+': 'CHANGE_TYPE_CREATED', '-': 'CHANGE_TYPE_DELETED' };
 
@@ -57,7 +57,14 @@ test.each([
 ])('chooses the paths to restore for %s', (_, changes, paths, widenedFrom) => {
   const [target] = entriesOf(changes).map((entry) => restoreTargetOf(entry, 'before'));
   expect(target?.roots.map(({ path, isSubtree }) => (isSubtree ? `${path}/**` : path))).toEqual(paths);
-  expect(target).toMatchObject({ zxid: 2, widenedFrom });
+  expect([target?.zxid, target?.widenedFrom?.length ?? null]).toEqual([2, widenedFrom]);
+});
+
+test('a restore at the common ancestor may write only the paths of the change, and recreate their parents', () => {
+  const [isUnrelated] = entriesOf(many).map((entry) => unrelatedPathsOf(restoreTargetOf(entry, 'before')));
+  const paths = ['/r/b', '/r/b/0', '/r/b/0/child', '/r/b/later'];
+  expect(paths.filter((path) => isUnrelated?.(path, true))).toEqual(['/r/b/later']);
+  expect(paths.filter((path) => isUnrelated?.(path, false))).toEqual(['/r/b', '/r/b/later']);
 });
 
 test('counts all changes of a large deletion, but keeps only the first', () => {

@@ -53,7 +53,7 @@ export function RestoreDialog({ entry, moment, onClose }: Props): JSX.Element {
     if (whole !== undefined) return undefined;
     const ending = new AbortController();
     readWholeWrite(entry, ending.signal).then((found) => {
-      if (found?.target.widenedFrom === null) cover(found.target);
+      if (found !== null) cover(found.target);
       setWhole(found);
     }, setWholeError);
     return () => ending.abort();
@@ -176,10 +176,8 @@ function Scope({ target: { roots, widenedFrom } }: { readonly target: RestoreTar
   const paths = <PathList paths={roots.map(({ path }) => path)} />;
   if (widenedFrom === null) return roots.length === 1 ? null : <p>Limited to the paths of this change: {paths}</p>;
   return (
-    <p class="warning" role="alert">
-      This change has {countText(widenedFrom, 'separate path')}, too many to restore individually.{' '}
-      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore only
-      the changes of one path from its own History tab.
+    <p>
+      Limited to the {countText(widenedFrom.length, 'path')} of this change below {paths}
     </p>
   );
 }

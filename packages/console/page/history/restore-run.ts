@@ -4,7 +4,7 @@ import { ancestorsOf } from '../tree/paths';
 import { mayHideZnodes } from '../tree/policy-restriction';
 import { readEarlierDeletions } from './earlier-deletions';
 import { readHistory, type HistoryRange } from './history-calls';
-import type { RestoreTarget } from './restore-target';
+import { unrelatedPathsOf, type RestoreTarget } from './restore-target';
 
 /** A report keeps this many steps of each action for display, and counts the others. */
 const STEPS_KEPT = 500;
@@ -18,6 +18,8 @@ export interface RestoreChoices {
 /** The actions, in the order in which they are shown. */
 export const actions = ['FAILED', 'CONFLICT', 'OVERWRITE', 'DELETE', 'KEEP_CHANGED', 'KEEP_NEWER', 'CREATE', 'SKIP_EPHEMERAL'] as const;
 export type Action = (typeof actions)[number];
+
+const WRITES = ['CREATE', 'OVERWRITE', 'DELETE'] as const;
 
 export interface RestoreStep {
   readonly path: string;
@@ -56,7 +58,7 @@ export class RestoreReport {
 
   /** The number of znodes that are, or would be, written. */
   get written(): number {
-    return this.count('CREATE', 'OVERWRITE', 'DELETE');
+    return this.count(...WRITES);
   }
 }
 
@@ -77,11 +79,14 @@ interface RestoreResponse {
  * runs. With it, znodes that have changed since that preview are left alone. Returns a function that cancels the calls.
  */
 export function startRestore(
-  { roots, zxid }: RestoreTarget,
+  target: RestoreTarget,
   { withDescendants, overwrite, deleteNewer }: RestoreChoices,
   preview: RestoreReport | null,
   onChange: (run: RestoreRun) => void,
 ): () => void {
+  const { roots, zxid } = target;
+  const isUnrelated = unrelatedPathsOf(target);
+  let unrelated: string | undefined;
   const report = new RestoreReport();
   report.earlier = preview?.earlier ?? null;
   const ending = new AbortController();
@@ -106,6 +111,8 @@ export function startRestore(
           report.comparedZxids.set(path, range.last?.zxid);
         }
         for (const step of steps) {
+          const isWrite = WRITES.some((action) => step.action === `RESTORE_ACTION_${action}`);
+          if (isWrite && isUnrelated(step.path, step.action === 'RESTORE_ACTION_CREATE')) unrelated ??= step.path;
           if (!reportedAncestors.has(step.path)) report.add(step);
           if (ancestors.has(step.path)) reportedAncestors.add(step.path);
         }
@@ -119,6 +126,10 @@ export function startRestore(
         if (!(isExpected && error instanceof CallError && error.reason === 'INCOMPLETE')) throw error;
       });
     }
+    if (unrelated !== undefined)
+      throw new Error(
+        `This restore would also change ${unrelated}, which is not part of this change. Restore each path from its own History tab, or use grove restore.`,
+      );
     if (preview !== null || !withDescendants) return;
     const subtrees = roots.filter(({ isSubtree }) => isSubtree || roots.length === 1).map(({ path }) => path);
     report.earlier = await readEarlierDeletions(subtrees, report.range.first ?? {}, ending.signal);

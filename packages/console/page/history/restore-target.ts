@@ -1,6 +1,6 @@
 import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { commonRootOf } from '../tree-relations';
-import { isReserved } from '../tree/paths';
+import { ancestorsOf, isReserved } from '../tree/paths';
 import type { HistoryEntry } from './history-entry';
 import type { TouchedRoot } from './touched-roots';
 
@@ -18,13 +18,21 @@ export interface RestoreTarget {
   /** In the order in which they are restored. */
   readonly roots: readonly RestoreRoot[];
   readonly zxid: number;
-  /** If `roots` is only the common ancestor of the changed paths, the number of those paths. Otherwise null. */
-  readonly widenedFrom: number | null;
+  /** If `roots` is only the common ancestor of the changed paths, those paths. Otherwise null. */
+  readonly widenedFrom: readonly RestoreRoot[] | null;
   /** True if the entry both created and deleted znodes, as a move does. */
   readonly mayBeMove: boolean;
 }
 
 export type RestoreMoment = 'before' | 'after';
+
+/** Returns a test for the paths that a restore at the common ancestor must not write, because the entry did not change them. */
+export function unrelatedPathsOf({ widenedFrom }: RestoreTarget): (path: string, isCreation: boolean) => boolean {
+  if (widenedFrom === null) return () => false;
+  const roots = new Map(widenedFrom.map(({ path, isSubtree }) => [path, isSubtree]));
+  const parents = new Set(widenedFrom.flatMap(({ path }) => ancestorsOf(path)));
+  return (path, isCreation) => !(roots.has(path) || (isCreation && parents.has(path)) || ancestorsOf(path).some((each) => roots.get(each)));
+}
 
 /** Returns the target that restores the paths of an entry, or the given ones, to their state before or after the entry. */
 export function restoreTargetOf(entry: HistoryEntry, moment: RestoreMoment, touched = entry.roots): RestoreTarget {
@@ -33,7 +41,7 @@ export function restoreTargetOf(entry: HistoryEntry, moment: RestoreMoment, touc
   const mayBeMove = ['CHANGE_TYPE_CREATED', 'CHANGE_TYPE_DELETED'].every((requiredType) => roots.some(({ type }) => type === requiredType));
   if (roots.length > ROOTS_MAX) {
     const path = roots.map((root) => root.path).reduce(commonRootOf);
-    return { roots: [{ path, isSubtree: true }], zxid, widenedFrom: roots.length, mayBeMove };
+    return { roots: [{ path, isSubtree: true }], zxid, widenedFrom: roots, mayBeMove };
   }
   // The subtrees to recreate come first, after their changed ancestors, because a replica undoes the destination of a move only after
   // its source is back.
