@@ -102,6 +102,29 @@ describe('importing a checkout', () => {
       expect(Object.keys(contentsOf('/app')).sort()).toEqual(paths);
     });
 
+    test.each([
+      ['a link to an ignored file', 'conf/link', '.env', 'conf', []],
+      ['a link to an ignored directory', 'conf/link', '../build', 'conf', []],
+      ['a link into an ignored directory', 'conf/link', '../build/out', 'conf', []],
+      ['a link within an ignored directory that was named', 'build/link', 'out', 'build', ['/link']],
+      [
+        'a link to another directory',
+        'other/link',
+        '../conf',
+        'other',
+        ['/link', '/link/added.env', '/link/module', '/link/module/.gitignore', '/link/new'],
+      ],
+    ])('applies the rules to %s', async (_, link, target, name, paths) => {
+      mkdirSync(join(grove.directory, name), { recursive: true });
+      symlinkSync(target, join(grove.directory, link));
+      expect(await grove.run(['import', join(grove.directory, name), '/app'])).toMatchObject({ code: 0, err: '' });
+      expect(
+        Object.keys(contentsOf('/app'))
+          .filter((path) => path.startsWith('/link'))
+          .sort(),
+      ).toEqual(paths);
+    });
+
     test('--delete keeps their znodes', async () => {
       await client.create('/app/build/out', 'kept', { parents: true });
       expect((await importing('--delete')).code).toBe(0);

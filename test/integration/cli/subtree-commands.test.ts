@@ -1,4 +1,4 @@
-import { renameSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { Right, connect, digestIdentity } from '@grove/client';
 import type { Acl, GroveClient } from '@grove/client';
 import { run } from '../../../services/cli/src/program';
@@ -224,7 +224,27 @@ test('private znodes stay private through an export, an edit and an import', asy
   expect(await grove('get /secrets-2/vault/added')).toMatchObject(failure(1, 'NOAUTH'));
   expect((await asBob(`import ${directory} /secrets-2 --dry-run`)).out).toContain('0 to create, 0 to update');
 
+  mkdirSync(`${directory}/vault/new`);
+  writeFileSync(`${directory}/vault/new/file`, 'x');
+  mkdirSync(`${directory}-links`);
+  symlinkSync(`${directory}/key`, `${directory}-links/key`);
+  for (const [index, [part, name]] of [
+    ['/vault', 'key'],
+    ['/vault/new', 'file'],
+    ['-links', 'key'],
+  ].entries()) {
+    expect(await asBob(`import ${directory}${part} /part-${index}`)).toMatchObject({ code: 0, err: '' });
+    expect(await grove(`get /part-${index}/${name}`)).toMatchObject(failure(1, 'NOAUTH'));
+  }
+  rmSync(`${directory}/vault/new`, { recursive: true });
+
   renameSync(`${directory}/key`, `${directory}/renamed`);
+  expect(await asBob(`import ${directory} /secrets-4`)).toMatchObject({ code: 0, err: '' });
+  expect(await aclOf('/secrets-4/renamed')).toBe(await aclOf('/secrets/key'));
+  writeFileSync(`${directory}/renamed`, 'edited');
+  for (const target of ['/secrets-5', '/secrets --delete'])
+    expect(await asBob(`import ${directory} ${target}`)).toMatchObject(failure(1, 'renamed: it may be the private /key'));
+  writeFileSync(`${directory}/renamed`, 'key');
   expect(await asBob(`import ${directory} /secrets-2 --delete`)).toMatchObject({ code: 0, err: '' });
   expect(await aclOf('/secrets-2/renamed')).toBe(await aclOf('/secrets/key'));
 
@@ -232,7 +252,12 @@ test('private znodes stay private through an export, an edit and an import', asy
   expect(await asBob(`import ${directory} /secrets-3 --force`)).toMatchObject(failure(1, '/secrets-3/empty: everybody may read it'));
 });
 
-test("an import's undo command keeps what was written later at other paths", async () => {
+test('an export warns that its password hashes are masked', async () => {
+  await client.create('/masked/key', 'x', { parents: true, acl: [...WITHOUT_ADMIN, ...BOB_ONLY] });
+  expect(await grove(`export /masked ${cluster.directory}/masked`)).toMatchObject(failure(0, 'masked password hashes'));
+});
+
+test("an import's undo command keeps what was written later", async () => {
   const directory = `${cluster.directory}/shop`;
   const importing = async (path: string): Promise<string[]> =>
     (JSON.parse((await grove(`import ${directory} ${path} --force --json`)).out) as { undo: string }).undo.split(' && ');
@@ -252,6 +277,28 @@ test("an import's undo command keeps what was written later at other paths", asy
   await client.create('/config/mail/later', '');
   await undo(second);
   expect((await grove('tree -d /config/mail')).out).toBe('/config/mail = parent\n├── later\n├── n0 = 0\n└── n1 = hotfix\n');
+
+  const nested = await importing('/nested');
+  await client.create('/nested/later', '');
+  await undo(nested);
+  expect((await client.getChildren('/nested')).children).toEqual(['later']);
+
+  await importing('/renaming');
+  const before = await contents('/renaming');
+  renameSync(`${directory}/n1`, `${directory}/a`);
+  await undo(await importing('/renaming --delete'));
+  expect(await contents('/renaming')).toEqual(before);
+
+  for (let n = 0; n < 25; n++) writeFileSync(`${directory}/item-${String(n).padStart(10, '0')}`, 'x');
+  await client.create('/wide/keep', 'old', { parents: true });
+  const wide = await importing('/wide');
+  await client.setData('/wide/keep', 'new');
+  await client.create('/wide/mail', 'later');
+  await undo(wide);
+  expect((await grove('tree -d /wide')).out).toBe('/wide\n├── keep = new\n└── mail = later\n');
+
+  for (let n = 0; n < PARTS_MAX; n++) writeFileSync(`${directory}/more-${n}`, 'x');
+  expect(JSON.parse((await grove(`import ${directory} /wide --force --json`)).out)).toMatchObject({ atomic: false, undo: null });
 });
 
 test('a restore reports a container that is now persistent, and restores its children', async () => {

@@ -1,17 +1,37 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { CliError } from '../errors/cli-error';
 
 /** Asks git which files of a scanned directory it ignores. All paths are absolute, and have no symbolic links. */
 export class GitIgnored {
   private readonly paths = new Set<string>();
+  /** The directories that were entered because of a link. */
+  private readonly entered = new Set<string>();
+  /** The entered directories that git ignores as a whole. */
+  private readonly ignoredDirectories = new Set<string>();
   /** Why git could not answer, by directory. That is an error only where a `.gitignore` file applies. */
   private readonly failures = new Map<string, string>();
 
   has(path: string): boolean {
     return this.paths.has(path);
+  }
+
+  /** Tests the target of a symbolic link, which can be in any checkout. For a directory, this also reads the rules for its entries. */
+  async hasTarget(target: string, root: string): Promise<boolean> {
+    const parent = dirname(target);
+    let common = root;
+    while (relative(common, parent).split(sep)[0] === '..') common = dirname(common);
+    // The root was named on purpose, and that covers the ignored directory that contains it.
+    if (this.ignoredDirectories.has(root) && (await this.isIgnoredDirectory(common))) return false;
+    return (await this.isIgnoredDirectory(parent)) || this.has(target);
+  }
+
+  private async isIgnoredDirectory(directory: string): Promise<boolean> {
+    if (!this.entered.has(directory)) await this.enter(directory, true);
+    this.entered.add(directory);
+    return this.ignoredDirectories.has(directory);
   }
 
   /** Must be called for each directory before its entries are tested. A submodule has its own rules. */
@@ -37,6 +57,7 @@ export class GitIgnored {
     try {
       // A directory that is ignored as a whole, such as a build's output, was named on purpose.
       const isIgnored = (await git('rev-parse', '--show-prefix')).trim() !== '' && (await git('check-ignore', '.').catch(() => '')) !== '';
+      if (isIgnored) this.ignoredDirectories.add(directory);
       const listing = isIgnored ? '' : await git('ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory');
       for (const name of listing.split('\0')) if (name !== '') this.paths.add(resolve(directory, name));
       return undefined;

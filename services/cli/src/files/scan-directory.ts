@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstat, readFile, readdir, realpath, stat } from 'node:fs/promises';
-import { basename, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { grants, relativePath } from '@grove/subtree';
 import {
   DATA_FILE,
   METADATA_FILE,
@@ -12,7 +13,7 @@ import {
 } from '@grove/subtree/dist/export-layout';
 import { parseMetadata } from '@grove/subtree/dist/export-metadata';
 import type { Metadata } from '@grove/subtree/dist/export-metadata';
-import { forbiddenPathCharacter } from '@grove/wire';
+import { Right, forbiddenPathCharacter, parentOf } from '@grove/wire';
 import type { Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { GitIgnored } from './git-ignored';
@@ -31,6 +32,15 @@ export interface ScannedEntry {
   readonly byteLength: number;
 }
 
+/** A znode in the metadata of an export. */
+interface Recorded {
+  readonly metadataFile: string;
+  /** The name of its entry in that file. */
+  readonly name: string;
+  readonly acl: readonly Acl[];
+  readonly sha256: string | undefined;
+}
+
 export interface Scan {
   /** The files and directories to import. Each directory precedes its contents. */
   readonly entries: readonly ScannedEntry[];
@@ -42,6 +52,8 @@ export interface Scan {
   readonly ignored: ReadonlyMap<string, string>;
   /** The ACLs that the metadata of exports records, by relative znode path. */
   readonly acls: ReadonlyMap<string, readonly Acl[]>;
+  /** The private znodes of exports whose files were deleted, or renamed and edited. */
+  readonly missing: readonly Recorded[];
 }
 
 const VERSION_CONTROL = ['.git', '.hg', '.svn', '.bzr', '.jj', '.sl', '.pijul', '_darcs'];
@@ -66,7 +78,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
   const unsupported = new Map<string, string>();
   const versionControl: string[] = [];
   const ignored = new Map<string, string>();
-  const acls = new Map<string, readonly Acl[]>();
+  const records = new Map<string, Recorded>();
   const git = new GitIgnored();
   const root = await realpath(directory);
   const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
@@ -78,8 +90,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
     }
     const location = above.at(-1) ?? root;
     if (!includesVersionControl) await git.enter(location, location === root);
-    const metadata = (await readMetadata(join(location, METADATA_FILE))) ?? (await readMetadata(location + METADATA_SUFFIX));
-    for (const [below, { acl }] of metadata?.znodes ?? []) if (acl !== undefined) acls.set(path + below, acl);
+    await readRecords(records, location, path, location === root);
     names.sort((a, b) => a.compare(b));
     for (const name of names) {
       const text = name.toString('utf8');
@@ -90,8 +101,10 @@ export async function scanDirectory(directory: string, includesVersionControl = 
       }
       if (text === METADATA_FILE || isPathFile(text)) continue;
       if (text.endsWith(METADATA_SUFFIX) && names.some((each) => each.toString() + METADATA_SUFFIX === text)) continue;
+      const ignore = (): void =>
+        void ignored.set(`${path}/${text}`, `${join(source, text)}: ignored by git; use --include-vcs to import it`);
       if (git.has(join(location, text))) {
-        ignored.set(`${path}/${text}`, `${join(source, text)}: ignored by git; use --include-vcs to import it`);
+        ignore();
         continue;
       }
       const problem = isAlias(text) ? null : nameProblem(name);
@@ -111,9 +124,13 @@ export async function scanDirectory(directory: string, includesVersionControl = 
         continue;
       }
       const real = await realpath(child);
+      const isLink = real !== join(location, text);
       if (!includesVersionControl && (await isVersionControl(text, real, root))) {
         versionControl.push(`${child}: version control data; use --include-vcs to import it`);
+      } else if (!includesVersionControl && isLink && (await git.hasTarget(real, root))) {
+        ignore();
       } else if (found.isFile()) {
+        if (isLink && !records.has(childPath)) await readRecords(records, real, childPath, true);
         entries.push({ source: child, path: childPath, isDirectory: false, byteLength: found.size });
       } else if (found.isDirectory()) {
         if (above.includes(real)) {
@@ -121,6 +138,7 @@ export async function scanDirectory(directory: string, includesVersionControl = 
           continue;
         }
         entries.push({ source: child, path: childPath, isDirectory: true, byteLength: 0 });
+        if (isLink && !records.has(childPath)) await readRecords(records, real, childPath, true);
         await visit(child, childPath, [...above, real]);
       } else {
         skip('not a regular file or directory');
@@ -131,7 +149,50 @@ export async function scanDirectory(directory: string, includesVersionControl = 
   // Sort by depth, because a znode that was exported under a hashed name can be scanned before its parent.
   const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
   if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));
-  return { entries, unsupported, versionControl, ignored, acls };
+  return { entries, unsupported, versionControl, ignored, ...(await aclsOf(records, entries, [...ignored.keys(), ...unsupported.keys()])) };
+}
+
+/** Adds what an export has recorded for `location`, which is imported as `path`. With `searchesUp`, the export can begin in an ancestor. */
+async function readRecords(records: Map<string, Recorded>, location: string, path: string, searchesUp: boolean): Promise<void> {
+  for (let top = location, inner = ''; ; top = dirname(top)) {
+    for (const metadataFile of [join(top, METADATA_FILE), top + METADATA_SUFFIX]) {
+      const znodes = (await readMetadata(metadataFile))?.znodes;
+      if (znodes === undefined) continue;
+      // A directory that was added to the export gets the ACL of its nearest exported ancestor.
+      let nearest = inner;
+      while (nearest !== '' && !znodes.has(nearest)) nearest = parentOf(nearest).replace(/^\/$/, '');
+      for (const [name, { acl, sha256 }] of znodes) {
+        const below = name === nearest ? '' : relativePath(inner, name);
+        if (below !== null && acl !== undefined) records.set(path + below, { metadataFile, name, acl, sha256 });
+      }
+      return;
+    }
+    if (!searchesUp || dirname(top) === top) return;
+    const name = basename(top);
+    if (name !== DATA_FILE) inner = (isAlias(name) ? await pathOfAlias(top, name) : `/${name}`) + inner;
+  }
+}
+
+/** A new file with the content of a missing private one gets its ACL. */
+async function aclsOf(
+  records: ReadonlyMap<string, Recorded>,
+  entries: readonly ScannedEntry[],
+  skipped: readonly string[],
+): Promise<Pick<Scan, 'acls' | 'missing'>> {
+  const acls = new Map([...records].map(([path, { acl }]) => [path, acl]));
+  const present = new Set(entries.map(({ path }) => path));
+  const isMissing = (path: string): boolean => !present.has(path) && skipped.every((each) => relativePath(each, path) === null);
+  const missing = new Set([...records].flatMap(([path, record]) => (isMissing(path) && !grants(record.acl, [], Right.read) ? record : [])));
+  const byHash = new Map<string | undefined, Recorded[]>([...missing].map(({ sha256 }) => [sha256, []]));
+  for (const record of missing) byHash.get(record.sha256)?.push(record);
+  for (const { path, source, isDirectory } of missing.size === 0 ? [] : entries) {
+    const originals = isDirectory || records.has(path) ? undefined : byHash.get(hashOf(await readFile(source)));
+    const original = originals?.length === 1 ? originals[0] : originals?.shift();
+    if (original === undefined) continue;
+    acls.set(path, original.acl);
+    missing.delete(original);
+  }
+  return { acls, missing: [...missing] };
 }
 
 /** Returns null if the file does not exist. */

@@ -17,7 +17,7 @@ const UNDO_COMMANDS_MAX = 20;
 export interface Applied {
   readonly atomic: boolean;
   readonly lowCounters: readonly string[];
-  /** Null if nothing was changed, or if the replica records no history. */
+  /** Null if nothing was changed, if the replica records no history, or if no command would undo only the import. */
   readonly undo: string | null;
 }
 
@@ -39,7 +39,8 @@ export async function applyPlan(
   const { transfer, atomic } = transferOf(cluster, plan, ({ written }) => progress.reach(written));
   let earlierZxid = client.lastZxid;
   const undo = (separator: string): string | null => {
-    const commands = hasHistory ? undoCommands(context, root, plan, earlierZxid, skipsHidden) : [];
+    const until = transfer.committedZxid ?? client.lastZxid;
+    const commands = hasHistory ? undoCommands(context, root, plan, earlierZxid, until, skipsHidden) : [];
     // `grove shell` takes one command per line.
     return commands.length === 0 ? null : commands.join(context.withShellClient === undefined ? separator : '\n  ');
   };
@@ -115,20 +116,24 @@ async function recordsHistory({ history }: GroveClient): Promise<boolean> {
 }
 
 /**
- * A restore also reverts later writes, so each command names a znode that the import has changed. If those are too many, one command names
- * their common ancestor. Parents that were created above `root` stay, because other imports may use them.
+ * Returns the restores that undo the writes after zxid `at`, up to `until`. Each names a znode that the import has changed. If those are
+ * too many, one restore names their common ancestor, but only if the period has no other client's write. Parents that were created above
+ * `root` stay, because other imports may use them.
  */
-function undoCommands(context: Context, root: string, plan: ImportPlan, zxid: number, skipsHidden: boolean): string[] {
-  const changed = changedPaths(plan).filter((path) => relativePath(root, path) !== null);
+function undoCommands(context: Context, root: string, plan: ImportPlan, at: number, until: number, skipsHidden: boolean): string[] {
+  // Deleted znodes come first, because a replica undoes the destination of a rename only after its source is back.
+  const changed = [...new Set([...plan.deletions.map(({ path }) => path), ...changedPaths(plan)])].filter(
+    (path) => relativePath(root, path) !== null,
+  );
   const updated = new Set(plan.writes.flatMap(({ step }) => (isChange(step) && step.existing !== null ? step.path : [])));
   const subtrees = new Set(changed.filter((path) => !updated.has(path)));
   const paths = changed.filter((path) => path === root || !subtrees.has(parentOf(path)));
   const restore = (path: string, ...options: readonly string[]): string =>
-    suggestedCommand(context, ['restore', path, '--at', String(zxid), '--overwrite', ...options]);
+    suggestedCommand(context, ['restore', path, '--at', String(at), '--until', String(until), '--overwrite', ...options]);
   const whole = ['--delete-newer', '--exact', ...(skipsHidden ? ['--skip-hidden'] : [])];
   if (paths.length <= UNDO_COMMANDS_MAX)
     return paths.map((path) => (updated.has(path) ? restore(path, '--no-recursive') : restore(path, ...whole)));
   let [ancestor = root] = paths;
   for (const path of paths) while (relativePath(ancestor, path) === null) ancestor = parentOf(ancestor);
-  return [restore(ancestor, ...whole)];
+  return until === at + 1 ? [restore(ancestor, ...whole)] : [];
 }

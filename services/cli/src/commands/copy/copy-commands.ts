@@ -52,7 +52,8 @@ Importing a directory:
     both data and children. The file name is not a valid znode name, so it cannot conflict with a child.
   - Version control directories, such as .git, and the files that git ignores are skipped, because they can contain
     credentials. If git ignores the directory itself, all its files are imported.
-  - Symbolic links are followed. Dangling links, cyclic links and special files are errors.
+  - Symbolic links are followed, unless git ignores their target. Dangling links, cyclic links and special files
+    are errors.
   - A mounted Kubernetes ConfigMap or Secret is imported as its keys.
   - --delete makes the subtree equal to the directory, but keeps ephemeral znodes, the znodes of ignored files, and
     their ancestors. It fails if it would delete more of the target's values (leaves, and znodes with data) than it
@@ -61,7 +62,9 @@ Importing a directory:
   - All changes are one transaction if they fit in a multi. Otherwise, permissions and quotas are checked first,
     deletions come last, and repeating the command completes an interrupted import.
   - A new znode gets the ACL that the export has recorded for it. Otherwise, a renamed file keeps its ACL, and any
-    other file gets that of its nearest exported directory.
+    other file gets that of its nearest exported directory. This also applies to a subdirectory of an export.
+  - If a private file of an export is missing, a new file may be its edited copy. The import then fails, unless
+    the new file gets the same ACL. Rename or delete the missing file's entry in ${METADATA_FILE}.
   - Existing znodes keep their kind, TTL and ACL. An import never writes into an ephemeral znode, or into a znode
     that everybody may read if it was private in the export.
   - The import fails before its first write if a name is not valid UTF-8 or contains a character that paths do

@@ -4,6 +4,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import { readState, relativePath } from '@grove/subtree';
 import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
 import { POLICY_PATH } from '@grove/wire';
+import { isMasked } from '@grove/wire/dist/client/acl';
 import { fullPath } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';
@@ -43,6 +44,10 @@ export async function exportDirectory(
     keepsOtherFiles: isEmpty || earlier !== null || allowPartial,
   });
   terminal.progress('');
+  if (znodes.some(({ acl }) => acl?.some(isMasked) === true))
+    terminal.note(
+      'grove: some ACLs have masked password hashes, so an import cannot create their znodes; export with the admin permission',
+    );
   if (context.output === 'json') terminal.out(json({ path, folder: directory, ...counts }));
   else
     terminal.out(

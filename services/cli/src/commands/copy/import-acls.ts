@@ -1,9 +1,10 @@
-import { ErrorCode, SubtreeError, grants, isOpen, isTemporaryAcl, planStep } from '@grove/subtree';
+import { ErrorCode, SubtreeError, grants, isOpen, isSameAcl, isTemporaryAcl, planStep } from '@grove/subtree';
 import type { Cluster, Step, Znode } from '@grove/subtree';
 import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
 import { Right, parentOf } from '@grove/wire';
 import type { Acl } from '@grove/wire';
 import { isMasked } from '@grove/wire/dist/client/acl';
+import type { Scan } from '../../files/scan-directory';
 import type { Surplus } from './surplus-znodes';
 
 /** Chooses the ACLs of an import, so that data that was private in an export, or under another name, does not become public. */
@@ -14,6 +15,7 @@ export class ImportAcls {
   constructor(
     private readonly cluster: Cluster,
     private readonly recorded: ReadonlyMap<string, readonly Acl[]>,
+    private readonly missing: Scan['missing'],
     paths: Iterable<string>,
   ) {
     for (const path of paths) if (path !== '/') this.children.set(parentOf(path), (this.children.get(parentOf(path)) ?? 0) + 1);
@@ -42,6 +44,15 @@ export class ImportAcls {
     if (acl === null || acl === 'changed')
       throw new SubtreeError(ErrorCode.BADVERSION, original?.path ?? path, 'another client has changed it; run the command again');
     for (let ancestor = path; acl === undefined && ancestor !== '/';) acl = this.recorded.get((ancestor = parentOf(ancestor)));
+    const other = this.recorded.has(path) ? undefined : this.missing.find((each) => !isSameAcl(each.acl, acl ?? []));
+    if (other !== undefined) {
+      const remedy = `in ${other.metadataFile}, rename that entry, or delete it if you have deleted the file`;
+      throw new SubtreeError(
+        ErrorCode.INVALIDACL,
+        path,
+        `it may be the private ${other.name}, which is missing from the export; ${remedy}`,
+      );
+    }
     if (acl?.some(isMasked) === true) {
       const remedy = `export with the admin permission, or give it an ACL in ${METADATA_FILE}`;
       throw new SubtreeError(ErrorCode.INVALIDACL, path, `the password hashes of its ACL are masked; ${remedy}`);

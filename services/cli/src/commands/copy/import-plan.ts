@@ -5,7 +5,7 @@ import { Planner, countersOfNames, missingAncestors, planStep, planningBatches, 
 import type { Cluster, Step, Znode } from '@grove/subtree';
 import type { Acl, Stat } from '@grove/wire';
 import { CliError } from '../../errors/cli-error';
-import type { ScannedEntry } from '../../files/scan-directory';
+import type { Scan, ScannedEntry } from '../../files/scan-directory';
 import { hashOf } from '../../files/scan-directory';
 import { ImportAcls } from './import-acls';
 import { valuesOf } from './surplus-znodes';
@@ -39,19 +39,23 @@ export interface PlanRequest {
   readonly entries: ReadonlyMap<string, ScannedEntry>;
   /** The ACLs that an export has recorded, by znode path. */
   readonly acls: ReadonlyMap<string, readonly Acl[]>;
+  readonly missing: Scan['missing'];
   /** Null without --delete. Otherwise, a directory without a data file also loses the data of its znode. */
   readonly deletions: readonly Surplus[] | null;
   /** Identifies the cluster and the chroot. */
   readonly destination: string;
 }
 
-export async function planImport(cluster: Cluster, { root, entries, acls, deletions, destination }: PlanRequest): Promise<ImportPlan> {
+export async function planImport(
+  cluster: Cluster,
+  { root, entries, acls, missing, deletions, destination }: PlanRequest,
+): Promise<ImportPlan> {
   const planner = new Planner(cluster, 'data');
   const counters = countersOfNames(entries.keys());
   const ancestors = await planner.plan((await missingAncestors(cluster, root)).map((path) => ({ path, data: undefined })));
   const writes: Write[] = ancestors.filter(isChange).map((step) => ({ step, bytes: 0 }));
   const sourceHash = createHash('sha256').update(JSON.stringify([destination, root, deletions !== null]));
-  const importAcls = new ImportAcls(cluster, acls, entries.keys());
+  const importAcls = new ImportAcls(cluster, acls, missing, entries.keys());
   const deletedValues = await valuesOf(cluster, deletions ?? [], new Set([...entries.values()].map(({ byteLength }) => byteLength)));
   let renamed = 0;
   let spareBytes = Math.max(RETAINED_BYTES, cluster.limits.maxFrameBytes);

@@ -9,7 +9,7 @@ import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
 import { scanDirectory } from '../../files/scan-directory';
-import type { ScannedEntry } from '../../files/scan-directory';
+import type { Scan, ScannedEntry } from '../../files/scan-directory';
 import { json } from '../../output/format';
 import { pathList } from '../../output/path-lists';
 import { plural } from '../../output/plural';
@@ -41,6 +41,7 @@ interface Source {
   readonly folders: number;
   readonly skipped: readonly string[];
   readonly acls: ReadonlyMap<string, readonly Acl[]>;
+  readonly missing: Scan['missing'];
   /** The znodes of files that git ignores or that cannot be imported, which --delete keeps. */
   readonly protectedRoots: ReadonlySet<string>;
 }
@@ -51,7 +52,7 @@ export async function importDirectory(context: Context, directory: string, path:
   if (options.expect !== undefined && !/^[\da-f]{16}-[\da-f]{16}$/.test(options.expect))
     throw usageError('--expect requires the digest at the end of the output of --dry-run');
   const source = await readSource(context, directory, path, options);
-  const { entries, acls, skipped, protectedRoots } = source;
+  const { entries, acls, missing, skipped, protectedRoots } = source;
   await withCluster(context, async (cluster, client) => {
     checkSizes(source.files, cluster.limits.maxDataBytes);
     if (options.delete === true) await requireVisibleSubtree(context, client, path, options.skipHidden);
@@ -60,6 +61,7 @@ export async function importDirectory(context: Context, directory: string, path:
       root: path,
       entries,
       acls,
+      missing,
       deletions,
       destination: `${client.clusterId ?? ''}${context.chroot}`,
     });
@@ -109,6 +111,7 @@ async function readSource(context: Context, directory: string, root: string, opt
     folders: entries.length - files.length,
     skipped: [...problems, ...scan.versionControl, ...scan.ignored.values()],
     acls: new Map([...scan.acls].map(([path, acl]) => [absolutePath(root, path), acl])),
+    missing: scan.missing,
     protectedRoots: new Set([...scan.unsupported.keys(), ...scan.ignored.keys()].map((path) => absolutePath(root, path))),
   };
 }
@@ -153,7 +156,7 @@ function printResult({ terminal, output }: Context, path: string, source: Source
   for (const line of skipped) terminal.out(`skipped ${line}\n`);
   terminal.out(`imported ${contents} into ${path}${deleted === undefined ? '' : `, and deleted ${plural(deleted, 'znode')}`}\n`);
   if (!atomic) terminal.out('the changes did not fit in one transaction, so they were applied in several\n');
-  if (undo !== null) terminal.out(`to undo the import, and any later change at these paths, run:\n  ${undo}\n`);
+  if (undo !== null) terminal.out(`to undo the import, run:\n  ${undo}\n`);
 }
 
 function checkSizes(files: readonly ScannedEntry[], bytesMax: number): void {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { parseMoment, parseMomentOrNow } from '../../input/moment';
-import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger, skipHiddenOption } from '../declaration';
+import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger, parsePositiveInteger, skipHiddenOption } from '../declaration';
 import type { ToAction } from '../declaration';
 
 const LOG_LIMIT = 20;
@@ -103,6 +103,9 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .command('restore <path>')
     .description('return a subtree to its state at a past moment')
     .requiredOption('--at <moment>', 'the moment to return to', parseMoment)
+    .addOption(
+      new Option('--until <zxid>', 'keep the znodes that were changed after this zxid').argParser(parsePositiveInteger).conflicts('to'),
+    )
     .option('--to <path>', 'write the subtree to this path, and leave the original as it is')
     .option('--acl <acl>', 'with --to: use this ACL for every znode; required if the ACLs have digest entries')
     .option(...ignoreDenialsOption)

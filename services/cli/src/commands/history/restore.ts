@@ -24,6 +24,7 @@ import { previewLines, resultLines } from './restore-report';
 
 export interface RestoreCommandOptions {
   readonly at: HistoryMoment;
+  readonly until?: number;
   readonly to?: string;
   readonly acl?: string;
   readonly ignoreDenials?: boolean;
@@ -62,7 +63,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
   const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestorePlan> => {
     terminal.progress('comparing …');
     const planned = await (to === null
-      ? planInPlace(client, path, moment, mode)
+      ? planInPlace(client, path, moment, mode, options.until)
       : planElsewhere(context, client, path, moment, { ...mode, to, acl }));
     const { preview } = planned;
     const { first } = preview.range;
@@ -101,7 +102,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
     throw error;
   });
   terminal.progress('');
-  const problems = problemsOf(result, missingOnly);
+  const problems = problemsOf(result, missingOnly || overwrite);
   const { earlier } = state;
   if (splitsBurst(earlier) && !state.isExact) {
     const missing = plural(earlier.paths.length, 'znode was', 'znodes were');
@@ -125,12 +126,33 @@ function destinationOf(context: Context, path: string, { to = path, acl, deleteN
   return to === path ? null : to;
 }
 
-async function planInPlace({ history }: GroveClient, path: string, at: HistoryMoment, mode: RestoreOptions): Promise<RestorePlan> {
-  const preview = await history.restore(path, at, { ...mode, dryRun: true });
+async function planInPlace(
+  { history }: GroveClient,
+  path: string,
+  at: HistoryMoment,
+  mode: RestoreOptions,
+  until?: number,
+): Promise<RestorePlan> {
+  /** The replica reports a change after `until` as a conflict, but the user has asked to keep it. */
+  const keepingLater = async (result: RestoreResult): Promise<RestoreResult> => {
+    if (until === undefined || result.counts.conflict === 0) return result;
+    const { differences } = await history.diff(path, until, { recursive: mode.recursive !== false, withData: false });
+    const later = new Set(differences.map((difference) => difference.path));
+    const counts = { ...result.counts };
+    const steps = result.steps.map((step) => {
+      if (step.action !== 'conflict' || !later.has(step.path)) return step;
+      counts.conflict -= 1;
+      counts.keepChanged += 1;
+      return { ...step, action: 'keepChanged' as const, reason: 'it was changed after --until' };
+    });
+    return { ...result, steps, counts };
+  };
+  const preview = await history.restore(path, at, { ...mode, dryRun: true, previewedZxid: until ?? 0 }).then(keepingLater);
   const { first, last } = preview.range;
   return {
     preview,
-    run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, allowPartial: true, onProgress }),
+    run: (onProgress) =>
+      history.restore(path, first.zxid, { ...mode, previewedZxid: until ?? last.zxid, allowPartial: true, onProgress }).then(keepingLater),
   };
 }
 
@@ -150,11 +172,11 @@ async function checkExisted({ history }: GroveClient, path: string, preview: Res
   });
 }
 
-function problemsOf({ counts: { keepChanged, conflict, failed } }: RestoreResult, isMissingOnly: boolean): string[] {
+function problemsOf({ counts: { keepChanged, conflict, failed } }: RestoreResult, acceptsKept: boolean): string[] {
   const were = (count: number): string => plural(count, 'znode was', 'znodes were');
   return [
     keepChanged > 0 &&
-      !isMissingOnly &&
+      !acceptsKept &&
       `${were(keepChanged)} changed in the meantime and not restored; pass --overwrite to replace the changes, or --missing-only to accept them`,
     conflict > 0 && `${were(conflict)} not restored because of a conflict; check them with \`grove log\`, then run the command again`,
     failed > 0 && `${were(failed)} not restored because of an error; correct it, then run the command again`,
@@ -164,6 +186,7 @@ function problemsOf({ counts: { keepChanged, conflict, failed } }: RestoreResult
 /** Names the zxid, because a moment such as "10m ago" would select another state later. */
 function repeatCommand(context: Context, path: string, zxid: number, options: RestoreCommandOptions): string {
   const flags = [
+    ...(options.until === undefined ? [] : ['--until', String(options.until)]),
     ...(options.to === undefined ? [] : ['--to', options.to]),
     ...(options.acl === undefined ? [] : ['--acl', options.acl]),
     options.ignoreDenials === true && '--ignore-denials',
