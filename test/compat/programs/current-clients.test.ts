@@ -11,6 +11,7 @@ import { treeScenarios } from '../../clients/conformance/scenarios/tree';
 import { watchScenarios } from '../../clients/conformance/scenarios/watches';
 import type { TestClusters } from '../../clients/conformance/test-clusters';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove } from '../../cluster/grove-command';
 import { ReleasedFile, releasedProgram } from '../release';
 
 jest.setTimeout(120_000);
@@ -47,6 +48,18 @@ const isTypeScript = ({ name }: DriverProgram): boolean => name === 'typescript'
 
 describe('the current TypeScript client with a replica of the latest release', () => {
   describeScenarios(table, startReleased, driverPrograms().filter(isTypeScript));
+});
+
+test('P12 `grove rm -r` protects a lock that a replica of the latest release does not', async () => {
+  const released = await startReleased();
+  try {
+    const { path } = await released.admin.create('/app/job/lock-', '', { parents: true, ephemeral: true, sequential: true });
+    const removal = await grove(released.main.endpoints(), 'rm', '-r', '/app');
+    expect(removal).toMatchObject({ code: 1, err: expect.stringContaining(`${path} is a live lock node`) as unknown });
+    expect(await released.admin.exists(path)).not.toBeNull();
+  } finally {
+    await released.close();
+  }
 });
 
 test('the other current clients refuse a replica of the latest release, and name the remedy', async () => {

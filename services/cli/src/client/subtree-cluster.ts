@@ -48,7 +48,7 @@ export function digestIdentitiesOf(auth: readonly { readonly scheme: string; rea
 }
 
 /** Asks the connected replica for its limits, or the other endpoints if that replica has just failed. */
-async function limitsOf({ endpoints, connection, timeoutMs }: Context, client: GroveClient): Promise<ServerInfo> {
+export async function limitsOf({ endpoints, connection, timeoutMs }: Context, client: GroveClient): Promise<ServerInfo> {
   let failure: unknown;
   for (const endpoint of new Set([...(client.endpoint === null ? [] : [client.endpoint]), ...endpoints])) {
     try {

@@ -4,7 +4,20 @@ import type { GroveClient } from '@grove/client';
 import { isLockName } from '@grove/lock-rules';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
 import type { Context } from '../../client/context';
+import { limitsOf } from '../../client/subtree-cluster';
 import { CliError, hasCode } from '../../errors/cli-error';
+
+const OR_BREAK = 'or pass --break-locks, which can leave the lock with two holders';
+/** The feature level from which the cluster itself refuses to delete a subtree with a live lock node. */
+const PROTECTING_LEVEL = 9;
+
+/** Protects the locks of a cluster whose level has not been raised yet. Unlike the cluster, it misses a lock that is acquired later. */
+export async function checkUnprotectedLocks(context: Context, client: GroveClient, root: string): Promise<void> {
+  if ((await limitsOf(context, client)).featureLevel >= PROTECTING_LEVEL) return;
+  const { nodes, unreadable } = await client.getSubtree(root, { withData: false, ephemeralOnly: true });
+  const lock = [...nodes.map(({ path }) => path), ...unreadable].find((path) => path !== root && isLockName(posix.basename(path)));
+  if (lock !== undefined) throw new CliError(`${lock} is a live lock node; stop its client, ${OR_BREAK}`);
+}
 
 /** If `path` is a live lock node of another session, closes that session, waits until it has ended (P12), and returns true. */
 export async function releaseLock(context: Context, client: GroveClient, path: string, version = -1): Promise<boolean> {
@@ -17,7 +30,7 @@ export async function releaseLock(context: Context, client: GroveClient, path: s
   } catch (error) {
     if (!hasCode(error, ErrorCode.NOAUTH)) throw error;
     throw new CliError(
-      `${path} may be a live lock node, whose session only a superuser may close; stop its client, authenticate as a superuser, or pass --break-locks, which can leave the lock with two holders`,
+      `${path} may be a live lock node, whose session only a superuser may close; stop its client, authenticate as a superuser, ${OR_BREAK}`,
     );
   }
 }

@@ -10,7 +10,7 @@ import { CliError, formatError, hasCode, usageError } from '../../errors/cli-err
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';
-import { releaseLock } from './release-lock';
+import { checkUnprotectedLocks, releaseLock } from './release-lock';
 
 const UNDELETABLE: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
 
@@ -58,6 +58,7 @@ export async function remove(context: Context, paths: readonly string[], options
     if (isRecursive) for (const path of paths) await requireVisibleSubtree(context, client, path, null);
     for (const path of paths) {
       try {
+        if (isRecursive && !breakLocks) await checkUnprotectedLocks(context, client, path);
         if (!breakLocks && (await releaseLock(context, client, path, version))) results.push({ path, deleted: 1 });
         else if (isRecursive) results.push({ path, ...(await deleteTree(path)) });
         else results.push({ path, deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted });
