@@ -235,7 +235,8 @@ export class SubtreeRun {
 
   private apply(request: Request, confirmation: Confirmation): Answer {
     const before = this.world.state;
-    confirmation.initial ??= before;
+    // A source is read as of the first read, which follows a sync.
+    if (request.type !== 'sync') confirmation.initial ??= before;
     const answer = this.world.execute(plantedRequest(request, this.planted), this.caller);
     const after = this.world.state;
     if (this.trace.enabled) this.trace.add('job', `${describeRequest(request)}: code ${answer.code}`);

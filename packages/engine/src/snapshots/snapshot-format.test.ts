@@ -49,7 +49,7 @@ function compacted(size: number): { readonly cluster: TestCluster; readonly writ
 // No older snapshot format exists, so simulate one with the number just below the first real format.
 test.each([
   ['older', 2],
-  ['newer', 10],
+  ['newer', 11],
 ])('a snapshot whose format is %s fails startup with instructions and is left unchanged', (_, format) => {
   const { cluster } = compacted(1);
   const replica = cluster.replica(1);
@@ -62,7 +62,7 @@ test.each([
     cluster.clock.run(2_000);
     expect(replica.fatal).toHaveLength(start);
     expect(replica.fatal[start - 1]).toMatch(
-      new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 9.*Start the version of Grove that wrote it`),
+      new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 10.*Start the version of Grove that wrote it`),
     );
     expect(replica.snapshots.dump()).toEqual(before);
     replica.crash();
@@ -82,7 +82,7 @@ test("a leader's snapshot in another format is rejected at its first chunk, logg
   write(60);
   const leader = cluster.leader;
   if (leader === undefined) throw new Error('there is no leader');
-  const putBack = ofFormat(10, leader);
+  const putBack = ofFormat(11, leader);
   cluster.clock.run(10);
   const replica = cluster.replica(down);
   const before = replica.snapshots.dump().length;
@@ -94,7 +94,7 @@ test("a leader's snapshot in another format is rejected at its first chunk, logg
   };
   replica.start();
   cluster.clock.run(10_000);
-  expect(replica.logLines.filter((line) => /rejected the leader's snapshot .*has format 10/.test(line))).toHaveLength(1);
+  expect(replica.logLines.filter((line) => /rejected the leader's snapshot .*has format 11/.test(line))).toHaveLength(1);
   expect(replica.engine?.status().appliedIndex).toBeLessThan((leader.engine?.status().appliedIndex ?? 0) - 50);
   expect(replica.snapshots.dump()).toHaveLength(before);
   // The snapshot is resent only a few times per second, and the replica can still start after a crash.
