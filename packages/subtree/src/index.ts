@@ -9,7 +9,7 @@ export { deletePart } from './operations';
 export { absolutePath, byDepth, isReserved, pathProblem, relativePath } from './paths';
 export { Planner, isProblem, planStep, requireNoProblem } from './plan';
 export type { Overwrite, Step } from './plan';
-export { copiedStat, isUnchangedSince, missingAncestors, readSource, readState, walk } from './read';
+export { copiedStat, missingAncestors, readSource, readState, walk } from './read';
 export type { Source } from './read';
 export { planAll, planningBatches, writeRestored } from './restore-copy';
 export { restoreHistory, stepsOf } from './restore-history';

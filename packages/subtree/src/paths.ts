@@ -36,3 +36,8 @@ export function byDepth<Item extends { readonly path: string }>(items: Iterable<
   }
   return [...levels].sort(([one], [other]) => one - other).map(([, level]) => level);
 }
+
+/** Returns true if the znode at a path has had its data and its list of children since the given zxid. */
+export function isUnchangedSince(stat: { readonly mzxid: number; readonly pzxid: number }, zxid: number): boolean {
+  return stat.mzxid <= zxid && stat.pzxid <= zxid;
+}

@@ -4,7 +4,7 @@ import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode } from './codes';
-import { absolutePath, relativePath } from './paths';
+import { absolutePath, isUnchangedSince, relativePath } from './paths';
 import { copyOf, type Znode } from './znode';
 
 export interface Listed {
@@ -23,11 +23,6 @@ const FIRST_PAGE: Uint8Array = new Uint8Array(0);
 
 /** Ends a walk that no longer sees the state in which it began. */
 class Changed extends Error {}
-
-/** Returns true if a znode has had its data and its list of children since the given zxid. */
-export function isUnchangedSince(stat: Stat, zxid: number): boolean {
-  return stat.mzxid <= zxid && stat.pzxid <= zxid;
-}
 
 /**
  * Lists a subtree without /zookeeper, parents first. The walk holds one batch per level, so its memory does not depend on the size of the

@@ -101,7 +101,8 @@ export function applyChange(config: ClusterConfig, change: MembershipChange): Cl
   if (newCount < config.members.filter(isNew).length) {
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
   }
-  if (newCount === 0 && replacing.length > 0) return 'these voters cannot be replaced because no new member is joining; remove them instead';
+  if (newCount === 0 && replacing.length > 0)
+    return 'these voters cannot be replaced because no new member is joining; remove them instead';
   for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
   const after = [...members.values()].sort((a, b) => a.id - b.id);
   const addresses = after.flatMap(({ peerAddress, clientAddress }) => [peerAddress, clientAddress]);

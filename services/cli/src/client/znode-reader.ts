@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, PastSubtree, Stat } from '@grove/client';
-import { isUnchangedSince } from '@grove/subtree';
+import { isUnchangedSince } from '@grove/subtree/dist/paths';
 import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';
 import { withClient } from './context';
