@@ -419,6 +419,8 @@ export interface EngineApi extends PeerEvents {
   readonly appliedZxid: number;
   /** The cluster ID, a UUID. Empty until this replica has applied the entry that sets it. */
   readonly clusterId: string;
+  /** See `Tree.recipeZnodesZxid`. */
+  readonly recipeZnodesZxid: number;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   /** Reports that another process, which reads the clients' connections, has just resumed after a stall. */
   onFrontEndStalled(): void;

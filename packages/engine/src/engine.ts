@@ -436,6 +436,10 @@ export class Engine implements EngineApi {
     return this.context === null ? 0 : this.context.proposer.bytesWaiting + this.context.apply.heldBytes;
   }
 
+  get recipeZnodesZxid(): number {
+    return this.tree?.recipeZnodesZxid ?? 0;
+  }
+
   get clusterId(): string {
     return this.tree?.clusterId ?? '';
   }

@@ -352,6 +352,8 @@ export interface QueryView {
   readonly identities: readonly string[];
   /** The document of the access policy, or null if there is none. */
   readonly policy: Uint8Array | null;
+  /** See `Tree.recipeZnodesZxid`. */
+  readonly recipeZnodesZxid?: number;
   /** True if the cluster began with a recovery. */
   readonly isRecovered?: boolean;
   /** True for a session's read that was sent at the moment that it reads, so that later ACLs do not apply. */

@@ -9,6 +9,8 @@ export interface QueryContext {
   readonly identities: readonly string[];
   /** The document of the current access policy, or null if there is none. */
   readonly policy: Uint8Array | null;
+  /** As in the current tree. Default: 0. */
+  readonly recipeZnodesZxid?: number;
   /** True if the cluster began with a recovery. Default: false. */
   readonly isRecovered?: boolean;
   /** The current phase of the import from ZooKeeper. Default: `none`. */

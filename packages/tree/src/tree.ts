@@ -170,6 +170,11 @@ export class Tree {
     return this.state.purgeZxid;
   }
 
+  /** The zxid that enabled `Feature.recipeZnodes`, or 0. */
+  get recipeZnodesZxid(): number {
+    return this.state.store.recipeZnodesZxid;
+  }
+
   /** The lowest number in a new sequential name. It is 0 unless the cluster was recovered at feature level 5 or above. */
   get sequenceFloor(): number {
     return this.state.store.sequenceFloor;

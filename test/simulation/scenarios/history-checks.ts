@@ -49,7 +49,15 @@ export class HistoryChecks {
     });
     const changes = await openChangeSource(port);
     const queries = historyQueries({ changes, blocks: replica.segments });
-    const context = { nowZxid, identities: SUPERUSER, policy: null, memoryMaxBytes: 1 << 28, isRecovered: timeline.firstZxid > 0 };
+    const recipeZnodesZxid = replica.replica.process?.engine?.recipeZnodesZxid ?? 0;
+    const context = {
+      nowZxid,
+      recipeZnodesZxid,
+      identities: SUPERUSER,
+      policy: null,
+      memoryMaxBytes: 1 << 28,
+      isRecovered: timeline.firstZxid > 0,
+    };
     if (timeline.abandoned.length > 0) await this.checkAbandoned(replica, queries, context);
 
     const required = (): number =>

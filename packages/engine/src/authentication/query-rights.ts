@@ -28,7 +28,7 @@ export class QueryRights {
     const { data, rules } = policyDocumentOf(tree);
     const ofSession = tree.session(caller.sessionId)?.identities ?? [];
     const identities = [...withoutReplacedToken(ofSession, caller.identities), ...caller.identities];
-    this.view = { nowZxid: tree.appliedZxid, identities, policy: data };
+    this.view = { nowZxid: tree.appliedZxid, identities, policy: data, recipeZnodesZxid: tree.recipeZnodesZxid };
     this.principal = tree.callers.principalOf(caller);
     this.rules = rules;
   }

@@ -410,3 +410,22 @@ test("in a recovered cluster, a past Stat includes the jump of a parent's counte
     { path: '/queue/item-0005000001' },
   ]);
 });
+
+test("a container's kind at each moment is the one that it had in the tree, before and after the raise to level 9", async () => {
+  const history = new MemoryHistory(8);
+  const forRecipe = { kind: 'container', forRecipe: true } as const;
+  const kinds = async (zxid: number): Promise<unknown[]> => {
+    const responses = await collect(history.queries.readAt(read('/a', { at: { zxid } }), history.context()));
+    return responses.flatMap(({ znodes }) => znodes.map(({ path, stat }) => `${path} ${stat?.kind}`)).sort();
+  };
+  history.write(create('/a/old', '', forRecipe));
+  const beforeRaise = history.write(set('/a/old', 'lost'));
+  history.raiseFeatureLevel(9);
+  history.write(create('/a/new/lock', '', forRecipe));
+  const afterRaise = history.write(create('/a/own', '', { kind: 'container' }));
+  for (const path of ['/a/old', '/a/new', '/a/own']) history.write(set(path, 'data'));
+  expect(await kinds(beforeRaise)).toEqual(['/a persistent', '/a/old container']);
+  const unchanged = ['/a persistent', '/a/new/lock container', '/a/own container'];
+  expect(await kinds(afterRaise)).toEqual([...unchanged, '/a/new container', '/a/old container'].sort());
+  expect(await kinds(history.zxid)).toEqual([...unchanged, '/a/new persistent', '/a/old persistent'].sort());
+});

@@ -48,7 +48,7 @@ export class QueryState {
     this.budget = new QueryBudget(context.memoryMaxBytes);
     this.access = new PastAccess(context.identities, context.policy);
     this.paths = new PathTable(this.budget);
-    this.states = new ZnodeStates(this.budget, holdsData);
+    this.states = new ZnodeStates(this.budget, holdsData, context.recipeZnodesZxid ?? 0);
     this.log = new LogEntries(source, this.budget);
   }
 

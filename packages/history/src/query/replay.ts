@@ -103,7 +103,7 @@ export class Replay {
         this.applyDeletion(path, zxid);
         return 0;
       case ChangeNumber.aclChanged:
-        states.changeAcl(this.writable(path, zxid), query.aclOf(batch, batch.acls[index]));
+        states.changeAcl(this.writable(path, zxid), query.aclOf(batch, batch.acls[index]), zxid);
         return 0;
       case ChangeNumber.sequenceAdvanced:
         return this.writable(path, zxid);

@@ -137,7 +137,7 @@ export class ValueLoader {
     const { entry, operation } = log.writeAt(zxid, states.word(state, partField));
     // A znode with a shorter path than the operation's was created as a missing parent.
     const isParent = paths.lengthOf(states.word(state, Word.path)) < operation.pathEnd - operation.pathStart;
-    const isImplicit = operation.forRecipe && operation.kind === NodeKindNumber.container;
+    const isImplicit = operation.forRecipe && operation.kind === NodeKindNumber.container && states.hasRecipeZnodesAt(zxid);
     if (isParent || operation.field === OperationField.setQuota) return isImplicit ? EMPTY_IMPLICIT : EMPTY_PERSISTENT;
     return {
       kind: operation.kind === 0 ? NodeKindNumber.persistent : operation.kind,

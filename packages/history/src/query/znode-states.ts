@@ -1,4 +1,4 @@
-import { ByteArena, IMPLICIT_CONTAINER, nextVersion, type ScannedZnode } from '@grove/tree';
+import { ByteArena, isImplicit, nextVersion, type ScannedZnode } from '@grove/tree';
 import { NodeKindNumber, nodeKindOf, type Stat } from '@grove/wire';
 import type { QueryBudget } from './query-budget';
 import { RowTable } from './row-table';
@@ -35,6 +35,8 @@ export const Flag = {
   noData: 2,
   /** The data is in the base snapshot rather than in the log. */
   dataInBase: 4,
+  /** The data or the ACL was written at a feature level at which that makes an implicit container persistent. */
+  kept: 8,
 } as const;
 export const UNKNOWN_LENGTH = -1;
 
@@ -58,6 +60,7 @@ export class ZnodeStates extends RowTable {
   constructor(
     private readonly memory: QueryBudget,
     holdsData: boolean,
+    private readonly recipeZnodesZxid: number,
   ) {
     super(memory, Object.keys(Word).length, Object.keys(Numeric).length);
     this.dataBytesLeft = holdsData ? memory.maxBytes * HELD_DATA_SHARE : 0;
@@ -98,12 +101,19 @@ export class ZnodeStates extends RowTable {
     return state;
   }
 
+  /** Returns true if `Feature.recipeZnodes` was enabled when the entry at `zxid` was applied. */
+  hasRecipeZnodesAt(zxid: number): boolean {
+    return this.recipeZnodesZxid !== 0 && zxid > this.recipeZnodesZxid;
+  }
+
   changeData(state: number, change: ChangeStamp): void {
     this.setWord(state, Word.version, nextVersion(this.word(state, Word.version)));
     this.referToWrite(state, change);
+    if (this.hasRecipeZnodesAt(change.zxid)) this.setFlag(state, Flag.kept);
   }
 
-  changeAcl(state: number, acl: number): void {
+  changeAcl(state: number, acl: number, zxid: number): void {
+    if (this.hasRecipeZnodesAt(zxid)) this.setFlag(state, Flag.kept);
     this.setWord(state, Word.acl, acl);
     this.setWord(state, Word.aversion, nextVersion(this.word(state, Word.aversion)));
   }
@@ -173,10 +183,10 @@ export class ZnodeStates extends RowTable {
     const kind = this.word(state, Word.kind);
     const owner = this.number(state, Numeric.owner);
     const numChildren = this.word(state, Word.childCount);
-    const isWritten = this.word(state, Word.version) !== 0 || this.word(state, Word.aversion) !== 0;
-    const isKept = kind === NodeKindNumber.container && owner === IMPLICIT_CONTAINER && isWritten;
+    const czxid = this.number(state, Numeric.czxid);
+    const isKept = kind === NodeKindNumber.container && this.hasFlag(state, Flag.kept) && isImplicit(owner, czxid, this.recipeZnodesZxid);
     return {
-      czxid: this.number(state, Numeric.czxid),
+      czxid,
       mzxid: this.number(state, Numeric.mzxid),
       pzxid: this.number(state, Numeric.pzxid),
       ctimeMs: this.number(state, Numeric.ctimeMs),

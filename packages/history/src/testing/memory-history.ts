@@ -55,6 +55,11 @@ export class MemoryHistory {
     return this.tree.appliedZxid;
   }
 
+  raiseFeatureLevel(level: number): void {
+    this.push(blockCodec.seal(this.position, 1, 'level', 1, encodeLevel(level)));
+    this.tree.applyLevel(this.zxid + 1, level);
+  }
+
   /** Applies one block, and returns the error code of each entry. */
   append(entries: readonly TestEntry[]): number[] {
     const group = new EntryGroupBuilder();
@@ -129,7 +134,7 @@ export class MemoryHistory {
 
   context(identities = SUPERUSER, memoryMaxBytes = 512 << 20): QueryContext {
     const policy = this.tree.callers.policy === null ? null : (this.tree.currentValue('/zookeeper/access')?.data ?? null);
-    return { nowZxid: this.zxid, identities, policy, memoryMaxBytes };
+    return { nowZxid: this.zxid, identities, policy, memoryMaxBytes, recipeZnodesZxid: this.tree.recipeZnodesZxid };
   }
 
   get queries(): HistoryQueries {

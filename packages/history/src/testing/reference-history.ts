@@ -47,7 +47,7 @@ export class ReferenceHistory {
   readonly changes: RecordedChange[] = [];
   /** The time after each block, or 0 while the log has no timestamp. */
   readonly blockEnds: HistoryPoint[] = [];
-  private readonly tree = new ReferenceTree(1 << 20);
+  readonly tree = new ReferenceTree(1 << 20);
   private readonly states = new Map<number, ReferenceState>();
   private latest: ReferenceState = new Map();
   /** The changed znode at the moment when the reference tree recorded the change. */

@@ -47,7 +47,14 @@ export async function compareQueries(
   const withoutData = random.below(4) === 0;
   const recursive = random.below(4) > 0;
   // With the smaller limit, data is read twice, and a list of changes takes several windows.
-  const context: QueryContext = { nowZxid, identities: random.pick(CALLERS), policy: null, memoryMaxBytes: random.pick([60_000, 1 << 28]) };
+  const { recipeZnodesZxid } = reference.tree;
+  const context: QueryContext = {
+    nowZxid,
+    recipeZnodesZxid,
+    identities: random.pick(CALLERS),
+    policy: null,
+    memoryMaxBytes: random.pick([60_000, 1 << 28]),
+  };
   const expected = new ReferenceQueries(reference, context.identities, withoutData, latestAcls(reference, retained, nowZxid));
   let items = 0;
   const compare = async (request: object, actual: Promise<readonly unknown[]>, expected: readonly unknown[] | number): Promise<void> => {

@@ -61,8 +61,16 @@ export const Field = {
  */
 export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeMs: 3, mtimeMs: 4, owner: 5 } as const;
 
-/** The owner of a container that a recipe has created. Unlike a container that a client has asked for, it is kept once it is written to. */
+/** The owner of a container that a recipe has created, as opposed to one that a client has asked for. */
 export const IMPLICIT_CONTAINER = 1;
+
+/**
+ * Returns true if a container is kept once it is written to. Nothing shows who created a container before `recipeZnodesZxid`, so all of
+ * those count, which errs on the side of keeping data.
+ */
+export function isImplicit(owner: number, czxid: number, recipeZnodesZxid: number): boolean {
+  return owner === IMPLICIT_CONTAINER || czxid < recipeZnodesZxid;
+}
 
 /** Values of `Field.kind`. Values 1 to 4 match grove.v1.NodeKind. */
 export const RowKind = { free: 0, persistent: 1, ephemeral: 2, container: 3, ttl: 4, placeholder: 255 } as const;

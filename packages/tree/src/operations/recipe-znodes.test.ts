@@ -50,6 +50,19 @@ describe("a recipe's container", () => {
   });
 });
 
+it('a container from before the feature level becomes persistent by a later write, but not by a failed or an earlier one', () => {
+  const failing = { type: 'multi', parts: [setData, { type: 'check', path: '/missing', version: null }] } as const;
+  const kinds = [setData, failing].map((write) => {
+    const driver = treeAt(Feature.recipeZnodes - 1);
+    for (const path of ['/app', '/app/locks']) driver.create(path, { kind: 'container' });
+    driver.write(setData);
+    driver.raiseFeatureLevel(Feature.recipeZnodes);
+    driver.write(write);
+    return kindAfterUse(driver);
+  });
+  expect(kinds).toEqual(['persistent', undefined]);
+});
+
 it.each([
   ['the nearest ancestor', Feature.recipeZnodes, '/private', {}, NO_WRITE],
   ['the request', Feature.recipeZnodes, '/private', { acl: aclOf(21) }, aclOf(21)],
@@ -71,9 +84,9 @@ describe('P12 a subtree deletion', () => {
   }
   const LOCK = '_c_x-lock-0000000000';
 
-  it.each([
+  it.each<[string, number]>([
     ...['lock-', 'latch-', 'latch--lock-', '__READ__', '__WRIT__', '__lock__', '__rlock__', 'permits-3-', 'lease-'].map(
-      (tag) => [`_c_x-${tag}0000000007`, ErrorCode.NOTEMPTY] as const,
+      (tag): [string, number] => [`_c_x-${tag}0000000007`, ErrorCode.NOTEMPTY],
     ),
     ['0123456789ab4def8123456789abcdef', ErrorCode.NOTEMPTY],
     ['_c_x-instance-0000000007', ErrorCode.OK],

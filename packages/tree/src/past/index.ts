@@ -12,4 +12,4 @@ export { redactAcl, redactCredentials, redactPolicy } from './redaction';
 export { SnapshotScanner } from './snapshot-scanner';
 export type { ScannedZnode, SnapshotVisitor } from './snapshot-scanner';
 export { creationsAfter } from '../state/sequence-floor';
-export { IMPLICIT_CONTAINER } from '../memory/znode-columns';
+export { IMPLICIT_CONTAINER, isImplicit } from '../memory/znode-columns';

@@ -19,7 +19,7 @@ import { readUtf8 } from '../memory/utf8';
  *   zxid that enabled the striped hash.
  * - `unstoredMessages`: has the same records. Older versions must reject the snapshot, because they would go on to store error messages.
  * - `largeResponses`: adds the records of large responses, which have the fields of a request ID.
- * - `implicitContainers`: the owner field of a container may be `IMPLICIT_CONTAINER`.
+ * - `implicitContainers`: the header ends with the zxid that enabled them, and a container's owner may be `IMPLICIT_CONTAINER`.
  */
 export const SnapshotFormat = {
   first: 3,

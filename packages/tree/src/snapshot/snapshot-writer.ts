@@ -348,6 +348,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     if (state.featureLevel >= Feature.sequenceFloor) out.varint(state.store.sequenceFloor);
     if (state.featureLevel >= Feature.zookeeperExport) out.varint(state.imports.lastSourceZxid);
     if (state.featureLevel >= Feature.stripedHash) out.varint(state.store.stripedHashZxid);
+    if (state.featureLevel >= Feature.recipeZnodes) out.varint(state.store.recipeZnodesZxid);
     return out.take();
   }
 }

@@ -225,6 +225,7 @@ export class StateLoader {
     if (featureLevel >= Feature.sequenceFloor) state.store.sequenceFloor = reader.varint();
     if (featureLevel >= Feature.zookeeperExport) state.imports.lastSourceZxid = reader.varint();
     if (featureLevel >= Feature.stripedHash) state.store.stripedHashZxid = reader.varint();
+    if (featureLevel >= Feature.recipeZnodes) state.store.recipeZnodesZxid = reader.varint();
     return { zxid, znodes, sessions, historyEnd, forgottenZxid };
   }
 

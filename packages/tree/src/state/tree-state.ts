@@ -81,6 +81,7 @@ export class TreeState {
   /** Raises the feature level at the applied zxid. A lower level has no effect. */
   raiseFeatureLevel(level: number): void {
     if (this.featureLevel < Feature.stripedHash && level >= Feature.stripedHash) this.store.stripedHashZxid = this.appliedZxid;
+    if (this.featureLevel < Feature.recipeZnodes && level >= Feature.recipeZnodes) this.store.recipeZnodesZxid = this.appliedZxid;
     this.featureLevel = Math.max(this.featureLevel, level);
   }
 
@@ -120,6 +121,7 @@ export class TreeState {
     if (this.featureLevel >= Feature.forgottenRequestIds) hasher.number(this.requestIds.replicatedForgottenZxid);
     if (this.store.stripedHashZxid !== 0) hasher.number(this.store.stripedHashZxid);
     if (this.store.sequenceFloor !== 0) hasher.number(this.store.sequenceFloor);
+    if (this.store.recipeZnodesZxid !== 0) hasher.number(this.store.recipeZnodesZxid);
   }
 
   /** Returns the position of the first change record after the last purge. Older records name znodes that may have been deleted. */

@@ -23,7 +23,8 @@ interface Step {
   dataLength: number;
   dataLow: number;
   dataHigh: number;
-  wasImplicit: boolean;
+  /** The owner field of an implicit container, or -1 for any other znode. */
+  implicitOwner: number;
 }
 
 /**
@@ -73,7 +74,7 @@ export class UndoLog {
     step.dataLength = columns.get(row, Field.dataLength);
     step.dataLow = columns.get(row, Field.dataLow);
     step.dataHigh = columns.get(row, Field.dataHigh);
-    step.wasImplicit = this.store.isImplicitContainer(row);
+    step.implicitOwner = this.store.isImplicitContainer(row) ? columns.getNumber(row, NumberField.owner) : -1;
   }
 
   commit(zxid: number, history: ChangeHistory): void {
@@ -126,7 +127,7 @@ export class UndoLog {
         columns.set(row, Field.dataLength, step.dataLength);
         columns.set(row, Field.dataLow, step.dataLow);
         columns.set(row, Field.dataHigh, step.dataHigh);
-        if (step.wasImplicit && step.change !== REWRITTEN) this.store.restoreImplicitContainer(row);
+        if (step.implicitOwner >= 0 && step.change !== REWRITTEN) this.store.restoreImplicitContainer(row, step.implicitOwner);
         this.store.dataChanged(row, moreBytes);
         this.store.endChange(row);
         continue;
@@ -166,7 +167,7 @@ export class UndoLog {
         dataLength: 0,
         dataLow: 0,
         dataHigh: 0,
-        wasImplicit: false,
+        implicitOwner: -1,
       };
       this.steps.push(step);
     }

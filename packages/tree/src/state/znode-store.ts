@@ -2,7 +2,7 @@ import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
 import type { RowCache } from '../memory/row-cache';
-import { Field, HASHED_START, IMPLICIT_CONTAINER, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
+import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns, isImplicit } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
 import { ItemSeed } from './digest';
@@ -38,6 +38,8 @@ export class ZnodeStore {
    * rehashes nothing.
    */
   stripedHashZxid = 0;
+  /** The zxid that enabled `Feature.recipeZnodes`, or 0. */
+  recipeZnodesZxid = 0;
   /** Caches, for each znode, which rule path of the access policy matches the znode's path. Null if there is no policy. */
   ruleMatchCache: RowCache | null = null;
   znodeCount = 0;
@@ -264,7 +266,10 @@ export class ZnodeStore {
 
   isImplicitContainer(row: number): boolean {
     const { columns } = this;
-    return columns.get(row, Field.kind) === RowKind.container && columns.getNumber(row, NumberField.owner) === IMPLICIT_CONTAINER;
+    return (
+      columns.get(row, Field.kind) === RowKind.container &&
+      isImplicit(columns.getNumber(row, NumberField.owner), columns.getNumber(row, NumberField.czxid), this.recipeZnodesZxid)
+    );
   }
 
   /** Makes an implicit container persistent. Call it for every write to a znode's data, ACL or quota, before `endChange`. */
@@ -276,9 +281,9 @@ export class ZnodeStore {
   }
 
   /** Reverses `keepImplicitContainer`. */
-  restoreImplicitContainer(row: number): void {
+  restoreImplicitContainer(row: number, owner: number): void {
     this.columns.set(row, Field.kind, RowKind.container);
-    this.columns.setNumber(row, NumberField.owner, IMPLICIT_CONTAINER);
+    this.columns.setNumber(row, NumberField.owner, owner);
     this.reapable.link(row);
   }
 

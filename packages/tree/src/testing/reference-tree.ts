@@ -15,7 +15,7 @@ import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
 interface Znode {
   kind: NodeKind;
-  /** True if a recipe has created this znode as a container. */
+  /** True if a recipe has, or may have, created this znode as a container. */
   isImplicit?: boolean;
   readonly ttlMs: number;
   data: string;
@@ -125,6 +125,7 @@ export class ReferenceTree {
   readonly znodes = new Map<string, Znode>();
   readonly sessions = new Map<number, ReferenceSession>();
   featureLevel = 0;
+  recipeZnodesZxid = 0;
   sequenceFloor = 0;
   /** Quotas, derived from the limits znodes. */
   readonly quotas = new Map<string, Quota>();
@@ -185,6 +186,10 @@ export class ReferenceTree {
 
   raiseFeatureLevel(zxid: number, timeMs: number, level: number): void {
     this.begin(zxid, timeMs);
+    if (this.featureLevel < Feature.recipeZnodes && level >= Feature.recipeZnodes) {
+      this.recipeZnodesZxid = zxid;
+      for (const znode of this.znodes.values()) znode.isImplicit = znode.kind === 'container';
+    }
     this.featureLevel = Math.max(this.featureLevel, level);
   }
 
@@ -631,7 +636,7 @@ export class ReferenceTree {
     }
     const root = this.znodes.get(path);
     if (root?.isImplicit === true && root.kind === 'container') {
-      Object.assign(root, { kind: 'persistent', aversion: 1 });
+      Object.assign(root, { kind: 'persistent', aversion: root.aversion + 1 });
       this.note('aclChanged', path, root);
     }
     if (!this.znodes.has(`${top}${STATS}`)) {

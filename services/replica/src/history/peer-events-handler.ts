@@ -48,7 +48,12 @@ async function read(deps: QueryDeps, engine: EngineApi, request: ReadMissedEvent
     const events: Uint8Array[] = [];
     let position = after;
     let bytes = 0;
-    for await (const page of localEvents(deps, { watches, after }, { nowZxid, identities, policy }, signal)) {
+    for await (const page of localEvents(
+      deps,
+      { watches, after },
+      { nowZxid, identities, policy, recipeZnodesZxid: engine.recipeZnodesZxid },
+      signal,
+    )) {
       events.push(...page.events);
       ({ position } = page);
       bytes = page.events.reduce((sum, event) => sum + event.length, bytes);

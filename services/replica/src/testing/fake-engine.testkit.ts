@@ -239,6 +239,7 @@ export class FakeEngine implements EngineApi {
   policyZxid = 0;
   appliedZxid = 0;
   clusterId = '';
+  recipeZnodesZxid = 0;
 
   diagnosis: DiagnosisApi = {
     authorize: (_call, _operation, done) => done(null),
