@@ -212,7 +212,7 @@ module.exports = {
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
           '^packages/wire/(src|dist)/(client/(acl|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
-          'node_modules/(preact|@codemirror|@lezer|@zip[.]js|diff|fflate|yaml)/',
+          'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],
       },

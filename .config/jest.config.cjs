@@ -29,8 +29,6 @@ const shared = {
     '^@grove/([^/]+)/dist/(.*)$': '<rootDir>/packages/$1/src/$2',
     '^@grove/(replica|cli)$': '<rootDir>/services/$1/src',
     '^@grove/([^/]+)$': '<rootDir>/packages/$1/src',
-    // The page imports a part of zip.js that has no CommonJS build.
-    '^@zip\\.js/zip\\.js/lib/': '@zip.js/zip.js',
     // The CLI loads its commands with import(), which must name the compiled file.
     '^(\\.\\.?/[a-z./-]+)\\.js$': '$1',
   },

@@ -1,5 +1,5 @@
 import { zipSync } from 'fflate';
-import type { Bytes } from '../bytes';
+import { fromBase64, type Bytes } from '../bytes';
 import type { ZnodeRecord } from '../transfer/znode-record';
 import { readArchive } from './read-archive';
 import { writeArchive } from './write-archive';
@@ -40,6 +40,17 @@ test.each([
     ['/a/b', utf8('1')],
     ['/c', utf8('2')],
   ]);
+});
+
+test('reads a Zip64 file with comments and extra fields', async () => {
+  // Written by Python's zipfile. The last step removes the 32-bit offset of the central directory.
+  const zip = fromBase64(
+    'UEsDBBQAAAAAAAAAIQC379yDAQAAAAEAAAABAAQAYf7KAAAxUEsDBBQAAAAAAAAAIQANvtUaAQAAAAEAAAABAAQAYv7KAAAyUEsBAhQDFAAAAAAAAAAhALfv3IMB' +
+      'AAAAAQAAAAEABAAEAAAAAAAAAIABAAAAAGH+ygAAbm90ZVBLAQIUAxQAAAAAAAAAIQANvtUaAQAAAAEAAAABAAQABAAAAAAAAACAASQAAABi/soAAG5vdGVQSwYG' +
+      'LAAAAAAAAAAtAC0AAAAAAAAAAAACAAAAAAAAAAIAAAAAAAAAbgAAAAAAAABIAAAAAAAAAFBLBgcAAAAAtgAAAAAAAAABAAAAUEsFBgAAAAACAAIAbgAAAEgAAAAH' +
+      'AGNvbW1lbnQ=',
+  ).fill(0xff, -13, -9);
+  expect((await read(zip)).records).toMatchObject([{ path: '' }, { path: '/a', data: utf8('1') }, { path: '/b', data: utf8('2') }]);
 });
 
 test('reads the ACLs of an export of the CLI', async () => {

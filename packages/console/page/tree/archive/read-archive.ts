@@ -45,7 +45,7 @@ const namesListed = 3;
  */
 export async function readArchive(file: File, unwraps: boolean): Promise<Archive> {
   checkLimits(file.name, 0, file.size > zipBytesMax ? Infinity : 0);
-  const entries = await readZip(new Uint8Array(await file.arrayBuffer()), file.name);
+  const entries = readZip(new Uint8Array(await file.arrayBuffer()), file.name);
   const files = filesOf(entries.filter(({ isLink }) => !isLink));
   const { directory, metadata } = findContent(files);
   const root = unwraps || metadata !== null ? directory : '';
