@@ -1,3 +1,4 @@
+import type { Examination, Json, Membership, ReplicaStatus, SessionsPage, Traffic } from '@grove/wire';
 import { isOtherCluster, recordConsoleResponse, recordResponse, recordFailure } from './connection';
 import { isAuthenticated, token } from './token';
 
@@ -20,9 +21,23 @@ export class CallError extends Error {
   }
 }
 
-export interface CallOptions {
+/** The responses that the console's server decodes with the CLI's stubs, so that the page can evaluate them with the CLI's code. */
+interface DecodedResponses {
+  Status: ReplicaStatus;
+  ListMembers: Membership;
+  Examine: Examination;
+  ListSessions: SessionsPage;
+  ListTraffic: Traffic;
+}
+
+export type Method = keyof Json.Methods;
+export type ServiceOf<M extends Method> = Json.Methods[M]['service'];
+export type RequestOf<M extends Method> = Json.Methods[M]['request'];
+export type ResponseOf<M extends Method> = M extends keyof DecodedResponses ? DecodedResponses[M] : Json.Methods[M]['response'];
+
+export interface CallOptions<M extends Method = Method> {
   /** The gRPC service that the method belongs to. Defaults to CoordinationService. */
-  readonly service?: string;
+  readonly service?: ServiceOf<M>;
   /** ID of the replica that must serve the request. By default, any available replica serves it. */
   readonly replica?: number;
   readonly signal?: AbortSignal;
@@ -31,11 +46,11 @@ export interface CallOptions {
 }
 
 /**
- * Calls a unary RPC: `await call<GetDataResponse>('GetData', { path })`. Messages use the proto3 JSON mapping: lowerCamelCase names, 64-bit
- * integers as strings, bytes as base64, and default values present or omitted. The responses of MaintenanceService and
- * DiagnosticsService have the types of `@grove/wire` instead. Throws a CallError, which is OUTCOMEUNKNOWN if a write's response was lost.
+ * Calls a unary RPC: `await call('GetData', { path })`. Messages use the proto3 JSON mapping: 64-bit integers are strings, bytes are
+ * base64, and responses include default values. Requests to MaintenanceService and DiagnosticsService take integers only as numbers.
+ * Throws a CallError, which is OUTCOMEUNKNOWN if a write's response was lost.
  */
-export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
+export async function call<M extends Method>(method: M, request: RequestOf<M>, options: CallOptions<M> = {}): Promise<ResponseOf<M>> {
   const isWrite = writes.has(method);
   if (!isWrite && method !== 'TerminateSession') return callOnce(method, request, options);
   // The page chooses the ID, because a browser also repeats a request by itself if its connection is reset.
@@ -67,24 +82,23 @@ export function probeConsole(): Promise<void> {
   return probe;
 }
 
-async function callOnce<T>(method: string, request: object, options: CallOptions): Promise<T> {
+async function callOnce<M extends Method>(method: M, request: object, options: CallOptions): Promise<ResponseOf<M>> {
   const response = await post(method, request, options);
   isOtherCluster.set(false);
   return (await response.json().catch((error: unknown) => {
     throw unanswered(error, options.signal);
-  })) as T;
+  })) as ResponseOf<M>;
 }
 
 /**
  * Calls a server-streaming RPC. Invokes `onMessage` for each message, then `onEnd` once with the error or null. Returns a function that
  * cancels the stream; no callback runs after cancellation.
  */
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- the caller knows the message type
-export function stream<T>(
-  method: string,
-  request: object,
-  onMessage: (message: T) => void,
-  options: CallOptions & { readonly onEnd?: (error: CallError | null) => void } = {},
+export function stream<M extends Method>(
+  method: M,
+  request: RequestOf<M>,
+  onMessage: (message: ResponseOf<M>) => void,
+  options: CallOptions<M> & { readonly onEnd?: (error: CallError | null) => void } = {},
 ): () => void {
   const stopped = new AbortController();
   const follow = async (): Promise<void> => {
@@ -101,7 +115,7 @@ export function stream<T>(
       partialLine = lines.pop() ?? '';
       for (const line of lines) {
         if (line === '' || stopped.signal.aborted) continue;
-        const message = JSON.parse(line) as T & { readonly error?: ErrorBody };
+        const message = JSON.parse(line) as ResponseOf<M> & { readonly error?: ErrorBody };
         if (message.error !== undefined) throw errorOf(message.error);
         onMessage(message);
       }

@@ -1,28 +1,15 @@
+import type { Json } from '@grove/wire';
 import { stream, type CallError } from './calls';
 import { watchResumed, watchInterrupted, watchEnded } from './connection';
 
-/** A znode event from the `Watch` RPC. */
-export interface ChangeEvent {
-  readonly type:
-    'EVENT_TYPE_NODE_CREATED' | 'EVENT_TYPE_NODE_DELETED' | 'EVENT_TYPE_NODE_DATA_CHANGED' | 'EVENT_TYPE_NODE_CHILDREN_CHANGED';
-  readonly path: string;
-  readonly zxid: string;
-}
-
-interface WatchResponse {
-  readonly events?: readonly ChangeEvent[];
-  readonly zxid?: string;
-  readonly cursor?: string;
-}
-
 export interface ChangeListener {
   /** Called with each batch of events. Every event is delivered once, in order. */
-  onEvents(events: readonly ChangeEvent[]): void;
+  onEvents(events: readonly Json.WatchEvent[]): void;
   /**
    * Called when the watch starts, and whenever events were missed. Changes after `zxid` will be delivered. Data that the listener read
    * earlier may be stale and must be reloaded.
    */
-  onReset(zxid: string | undefined): void;
+  onReset(zxid: string): void;
   /** Called on a permanent failure, such as denied access to the path. */
   onFailure(error: CallError): void;
 }
@@ -38,18 +25,18 @@ const retryableCodes = new Set(['unavailable', 'deadline_exceeded', 'resource_ex
  * tabs. The watch therefore pauses while the tab is hidden, and resumes from its cursor when the tab is visible again. Returns a function
  * that cancels the watch.
  */
-export function followChanges(path: string, types: readonly ChangeEvent['type'][], listener: ChangeListener): () => void {
+export function followChanges(path: string, types: readonly Json.EventType[], listener: ChangeListener): () => void {
   let cursor = '';
   let pauseMs = pauseMsMin;
   let stop: (() => void) | null = null;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  const onMessage = (message: WatchResponse): void => {
+  const onMessage = (message: Json.WatchResponse): void => {
     pauseMs = pauseMsMin;
     watchResumed(listener);
     if (cursor === '') listener.onReset(message.zxid);
-    if (message.cursor !== undefined) cursor = message.cursor;
-    if (message.events !== undefined && message.events.length > 0) listener.onEvents(message.events);
+    cursor = message.cursor;
+    if (message.events.length > 0) listener.onEvents(message.events);
   };
   const onEnd = (error: CallError | null): void => {
     stop = null;
@@ -71,7 +58,7 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
   const start = (): void => {
     if (stop !== null || document.hidden) return;
     const request = { path, recursive: true, types, bookmarkIntervalMs, ...(cursor !== '' && { startCursor: cursor }) };
-    stop = stream<WatchResponse>('Watch', request, onMessage, { onEnd });
+    stop = stream('Watch', request, onMessage, { onEnd });
   };
   const pause = (): void => {
     clearTimeout(timer);

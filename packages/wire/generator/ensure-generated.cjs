@@ -11,6 +11,7 @@ const stamp = join(target, 'inputs.sha256');
 const outputs = {
   'messages.ts': (root) => require('./message-tables.cjs').messageTables(root),
   'operations.ts': (root) => require('./message-tables.cjs').operationRows(root),
+  'json-types.ts': (root) => require('./json-types.cjs').jsonTypes(root),
   'grove.js': (root) => require('./reference-codec.cjs').referenceCodec(root),
   'grove.d.ts': (root) => require('./reference-codec.cjs').referenceTypes(root),
 };

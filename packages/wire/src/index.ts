@@ -91,3 +91,4 @@ export * from './history/history-requests';
 export * from './history/history-responses';
 export * from './history/peer-missed-events';
 export { isWrittenBy } from './history/writer-filter';
+export type * as Json from './generated/json-types';

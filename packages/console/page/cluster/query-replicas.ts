@@ -1,13 +1,15 @@
-import type { ClusterMember, Membership } from '@grove/wire';
+import type { ClusterMember } from '@grove/wire';
 import type { ProbeFailure } from '@grove/diagnosis';
-import { CallError, call, probeConsole } from '../calls';
+import { CallError, call, probeConsole, type Method, type RequestOf, type ResponseOf, type ServiceOf } from '../calls';
 
 /** Response timeout per replica, the same as in `grove check`. */
 const RESPONSE_TIMEOUT_MS = 2_000;
 const MEMBERS_CACHE_MS = 10_000;
 
-export type ReplicaResponse<T> = { readonly replica: number; readonly sentMs: number } & (
-  { readonly answer: T; readonly silence: null } | { readonly answer: null; readonly silence: ProbeFailure }
+type Query<M extends Method> = [method: M, request: RequestOf<M>, service: ServiceOf<M>];
+
+export type ReplicaResponse<M extends Method> = { readonly replica: number; readonly sentMs: number } & (
+  { readonly answer: ResponseOf<M>; readonly silence: null } | { readonly answer: null; readonly silence: ProbeFailure }
 );
 
 let known: readonly ClusterMember[] = [];
@@ -22,26 +24,26 @@ export async function clusterMembers(): Promise<readonly ClusterMember[]> {
 
 async function readMembers(): Promise<void> {
   readMs = Date.now();
-  known = (await call<Membership>('ListMembers', {}, { service: 'MaintenanceService' })).members;
+  known = (await call('ListMembers', {}, { service: 'MaintenanceService' })).members;
 }
 
 /** Replicas whose last request timed out. */
 const hanging = new Set<number>();
 
 /** Sends a request to one specific replica, without failover. Rejects if the console server does not respond. */
-export async function queryReplica<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
-  let response = await queryOnce<T>(replica, method, request, service);
+export async function queryReplica<M extends Method>(replica: number, ...query: Query<M>): Promise<ReplicaResponse<M>> {
+  let response = await queryOnce(replica, query);
   // Retry once before reporting a replica as hung, because the first request to a replica can be slow.
-  if (response.silence?.kind === 'hangs' && !hanging.has(replica)) response = await queryOnce<T>(replica, method, request, service);
+  if (response.silence?.kind === 'hangs' && !hanging.has(replica)) response = await queryOnce(replica, query);
   if (response.silence?.kind === 'hangs') hanging.add(replica);
   else hanging.delete(replica);
   return response;
 }
 
-async function queryOnce<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
+async function queryOnce<M extends Method>(replica: number, [method, request, service]: Query<M>): Promise<ReplicaResponse<M>> {
   const late = new AbortController();
   const sentMs = Date.now();
-  const answered = call<T>(method, request, { service, replica, signal: late.signal });
+  const answered = call(method, request, { service, replica, signal: late.signal });
   try {
     const answer = await Promise.race([answered, replicaTimeout(late.signal)]);
     if (answer !== null) return { replica, sentMs, answer, silence: null };
@@ -67,9 +69,9 @@ async function replicaTimeout(ended: AbortSignal): Promise<null> {
 }
 
 /** Sends the same request to all members in parallel. */
-export async function queryReplicas<T>(method: string, request: object, service: string): Promise<readonly ReplicaResponse<T>[]> {
+export async function queryReplicas<M extends Method>(...query: Query<M>): Promise<readonly ReplicaResponse<M>[]> {
   const members = await clusterMembers();
-  return Promise.all(members.map(({ replica }) => queryReplica<T>(replica, method, request, service)));
+  return Promise.all(members.map(({ replica }) => queryReplica(replica, ...query)));
 }
 
 function failureOf(error: unknown): ProbeFailure {

@@ -1,6 +1,5 @@
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
 import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
-import type { Examination, ReplicaStatus } from '@grove/wire';
 import { CallError } from '../calls';
 import { Store } from '../store';
 import { ActivityLog, type Activity } from './activity';
@@ -95,12 +94,12 @@ async function examineAll(): Promise<readonly ProbedReplica[]> {
 }
 
 async function examine(replica: number, endpoint: string): Promise<ProbedReplica> {
-  const { sentMs, answer: examination, silence } = await queryReplica<Examination>(replica, 'Examine', {}, 'DiagnosticsService');
+  const { sentMs, answer: examination, silence } = await queryReplica(replica, 'Examine', {}, 'DiagnosticsService');
   if (examination !== null) {
     const clockAheadMs = { min: examination.clockMs - Date.now(), max: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };
   }
   const isReachable = silence.kind !== 'down' && silence.kind !== 'hangs';
-  const status = isReachable ? (await queryReplica<ReplicaStatus>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
+  const status = isReachable ? (await queryReplica(replica, 'Status', {}, 'MaintenanceService')).answer : null;
   return { endpoint, replica, status, examination: null, silence, clockAheadMs: null };
 }

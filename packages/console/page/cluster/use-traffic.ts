@@ -1,6 +1,5 @@
 import { useState } from 'preact/hooks';
 import { trafficRates, type TrafficRates } from '@grove/diagnosis';
-import type { Traffic } from '@grove/wire';
 import { queryReplicas } from './query-replicas';
 import { usePolling } from './use-polling';
 
@@ -18,7 +17,7 @@ export function useTraffic(): TrafficRates | null {
     POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const responses = await queryReplicas<Traffic>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
+        const responses = await queryReplicas('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
         const reports = responses.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: answer }]));
         if (!signal.aborted && reports.length > 0) setRates(trafficRates(reports));
       } catch {

@@ -1,9 +1,9 @@
 import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { countText } from '../count-text';
 import { PathText } from '../user-text';
 import { changeReaderOf } from './change-reader';
-import type { HistoryPoint } from './history-calls';
 import { LocalTime } from './local-time';
 import { PathList } from './path-list';
 
@@ -12,12 +12,15 @@ const PATHS_SHOWN = 3;
 /** Returns the deletions below `paths` that lead up to a moment. A recursive deletion that spans the moment takes precedence. */
 export async function readEarlierDeletions(
   paths: readonly string[],
-  { zxid = '0', timeMs = '0' }: HistoryPoint,
+  at: Json.HistoryPoint | undefined,
   signal: AbortSignal,
 ): Promise<EarlierDeletions | null> {
   let first: EarlierDeletions | null = null;
   for (const path of paths) {
-    const found = await findEarlierDeletions(changeReaderOf(signal), path, { zxid: Number(zxid), timeMs: Number(timeMs) });
+    const found = await findEarlierDeletions(changeReaderOf(signal), path, {
+      zxid: Number(at?.zxid ?? 0),
+      timeMs: Number(at?.timeMs ?? 0),
+    });
     if (found !== null && found.burstRoot !== null) return found;
     first ??= found;
   }

@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { Ago, PathLink } from '../components';
 import { countText } from '../count-text';
@@ -8,7 +9,6 @@ import { isReserved } from '../tree/paths';
 import { isEphemeral } from '../tree/znode';
 import { UserText } from '../user-text';
 import { Disclosure } from './disclosure';
-import type { Change } from './history-calls';
 import { verbOf, type HistoryEntry, type ListedChange } from './history-entry';
 import { LocalTime } from './local-time';
 import type { RestoreMoment } from './restore-target';
@@ -18,7 +18,8 @@ const CHANGES_SHOWN = 20;
 /** A difference between values with more base64 characters than this is computed only on request. */
 const OPEN_CHARACTERS_MAX = 16_000;
 
-const causes: Readonly<Record<Change['cause'], string>> = {
+const causes: Readonly<Record<Json.ChangeCause, string>> = {
+  CHANGE_CAUSE_UNSPECIFIED: 'unknown cause',
   CHANGE_CAUSE_WRITE: 'client write',
   CHANGE_CAUSE_SESSION_CLOSED: 'session closed',
   CHANGE_CAUSE_SESSION_EXPIRED: 'session expired or terminated',
@@ -33,7 +34,7 @@ interface Props {
 /** One entry of the history: what changed, when and by whom, with the differences and the restore buttons. */
 export function EntryView({ entry, onRestore }: Props): JSX.Element {
   const { newest, oldest, roots, count, writes, type, summary } = entry;
-  const { timeMs, cause, sessionId = '0', identities = [] } = newest;
+  const { timeMs, cause, sessionId, identities } = newest;
   const tone = type === 'CHANGE_TYPE_DELETED' ? 'deleted' : type === 'CHANGE_TYPE_CREATED' ? 'created' : 'changed';
   const mayRestore = !isOnlyEphemeral(entry) && roots.some(({ path }) => !isReserved(path));
   return (
@@ -62,12 +63,12 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
       </div>
       <p class="entry-facts">
         <span>
-          <LocalTime ms={timeMs} /> (<Ago ms={timeMs ?? 0} />)
+          <LocalTime ms={timeMs} /> (<Ago ms={timeMs} />)
         </span>
         <span>{writes === 1 ? `zxid ${newest.zxid}` : `${countText(writes, 'write')}, zxid ${oldest.zxid} to ${newest.zxid}`}</span>
         <span>{causes[cause]}</span>
         {sessionId !== '0' && <a href={hashOf('sessions', `/${sessionId}`)}>session {sessionId}</a>}
-        {identities.map(({ scheme = '', id = '' }, at) => (
+        {identities.map(({ scheme, id }, at) => (
           <UserText key={at} text={`${scheme}:${scheme === 'digest' ? id.replace(/:x$/, '') : id}`} />
         ))}
       </p>
@@ -84,12 +85,12 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
 
 /** Returns true if the entry concerns only ephemeral znodes, which a restore leaves to their sessions. */
 function isOnlyEphemeral({ kept, count }: HistoryEntry): boolean {
-  return kept.length === count && kept.every(({ before, after }) => isEphemeral((after ?? before)?.stat ?? {}));
+  return kept.length === count && kept.every(({ before, after }) => isEphemeral((after ?? before)?.stat));
 }
 
 function SingleChange({ change }: { readonly change: ListedChange }): JSX.Element | null {
   if (!hasDetails(change)) return null;
-  const isLarge = (change.before?.data?.length ?? 0) + (change.after?.data?.length ?? 0) > OPEN_CHARACTERS_MAX;
+  const isLarge = (change.before?.data.length ?? 0) + (change.after?.data.length ?? 0) > OPEN_CHARACTERS_MAX;
   const details = <ChangeDetails change={change} />;
   return isLarge && change.type !== 'CHANGE_TYPE_ACL_CHANGED' ? <Disclosure summary="Show the data">{details}</Disclosure> : details;
 }
@@ -100,7 +101,7 @@ function hasDetails({ type, before, after, hasData }: ListedChange): boolean {
   return hasData && (type === 'CHANGE_TYPE_DATA_CHANGED' || ((before ?? after)?.data ?? '') !== '');
 }
 
-function ChangeDetails({ change: { type, before, after } }: { readonly change: Change }): JSX.Element {
+function ChangeDetails({ change: { type, before, after } }: { readonly change: Json.Change }): JSX.Element {
   return <ZnodeDifference before={before} after={after} part={type === 'CHANGE_TYPE_ACL_CHANGED' ? 'ACL' : 'Data'} />;
 }
 

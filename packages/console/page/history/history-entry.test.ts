@@ -1,8 +1,9 @@
-import type { ChangeType } from './history-calls';
+import type { Json } from '@grove/wire';
+import { statWith } from '../tree/stat.testkit';
 import { addToEntries, CHANGES_KEPT, HistoryEntry, type ListedChange } from './history-entry';
 import { restoreTargetOf, ROOTS_MAX, unrelatedPathsOf } from './restore-target';
 
-const types: Readonly<Record<string, ChangeType>> = { '+': 'CHANGE_TYPE_CREATED', '-': 'CHANGE_TYPE_DELETED' };
+const types: Readonly<Record<string, Json.ChangeType>> = { '+': 'CHANGE_TYPE_CREATED', '-': 'CHANGE_TYPE_DELETED' };
 
 /** Parses `ZXID SIGN PATH [SESSION]`. Each zxid is 100 ms after the previous one. */
 function changeOf(text: string): ListedChange {
@@ -16,7 +17,8 @@ function changeOf(text: string): ListedChange {
     sessionId,
     cause: 'CHANGE_CAUSE_WRITE',
     cursor: '',
-    before: { stat: { cversion: 2 } },
+    identities: [],
+    before: { path, data: '', noData: false, acl: [], unreadable: false, stat: statWith({ cversion: 2 }) },
     hasData: true,
   };
 }

@@ -1,9 +1,9 @@
 import { DeletionBurst } from '@grove/diagnosis';
+import type { Json } from '@grove/wire';
 import { countText } from '../count-text';
 import { formatCount } from '../human';
+import { burstChangeOf } from '../json-mapping';
 import { commonRootOf } from '../tree-relations';
-import { burstChangeOf } from './burst-changes';
-import type { Change, ChangeType } from './history-calls';
 import { TouchedRoots, type TouchedRoot } from './touched-roots';
 
 /** An entry keeps this many of its changes for display, and counts the others. */
@@ -12,14 +12,15 @@ export const CHANGES_KEPT = 200;
 const ROOTS_NAMED = 3;
 
 /** A change, and whether it was read with its data. */
-export interface ListedChange extends Change {
+export interface ListedChange extends Json.Change {
   readonly hasData: boolean;
 }
 
 /** A path in a summary, with the words before and after it. */
 export type Phrase = readonly [before: string, path: string, after: string];
 
-const verbs: Readonly<Record<ChangeType, string>> = {
+const verbs: Readonly<Record<Json.ChangeType, string>> = {
+  CHANGE_TYPE_UNSPECIFIED: 'Changed',
   CHANGE_TYPE_CREATED: 'Created',
   CHANGE_TYPE_DELETED: 'Deleted',
   CHANGE_TYPE_DATA_CHANGED: 'Set data of',
@@ -27,7 +28,7 @@ const verbs: Readonly<Record<ChangeType, string>> = {
   CHANGE_TYPE_SEQUENCE_ADVANCED: 'Advanced sequence counter of',
 };
 
-export function verbOf(type: ChangeType): string {
+export function verbOf(type: Json.ChangeType): string {
   return verbs[type];
 }
 
@@ -45,7 +46,7 @@ export class HistoryEntry {
   /** The root of the smallest subtree that contains all changes. */
   root: string;
   /** The type that all changes share, or null if they differ. */
-  type: ChangeType | null;
+  type: Json.ChangeType | null;
   /** True if `root` itself is one of the changed znodes. */
   private includesRoot = true;
   private readonly touched = new TouchedRoots();

@@ -76,7 +76,7 @@ function EntryList({ selection, onRestore }: ListProps): JSX.Element {
         {page?.next === null && (
           <>
             {page.entries.length === 0 ? `There are no ${subject} that you may read. ` : `No older ${subject}. `}
-            The history begins at <LocalTime ms={page.first.timeMs} /> (zxid {page.first.zxid ?? 0}).
+            The history begins at <LocalTime ms={page.first.timeMs} /> (zxid {page.first.zxid}).
           </>
         )}
       </p>

@@ -1,7 +1,8 @@
+import type { Json } from '@grove/wire';
+import { burstChangeOf } from '../json-mapping';
 import { isEphemeral } from '../tree/znode';
-import { burstChangeOf } from './burst-changes';
 import { changeReaderOf } from './change-reader';
-import { readHistory, type Change, type HistoryPoint, type HistoryRange } from './history-calls';
+import { readHistory } from './history-calls';
 import { addToEntries, HistoryEntry } from './history-entry';
 
 /** A page ends with the entry that reaches this number of changes, or of base64 characters of data. */
@@ -24,15 +25,9 @@ export interface Selection {
 export interface EntriesPage {
   readonly entries: readonly HistoryEntry[];
   /** The beginning of the searched history. */
-  readonly first: HistoryPoint;
+  readonly first: Json.HistoryPoint;
   /** The cursor of the next page, or null if there are no older changes. */
   readonly next: string | null;
-}
-
-interface ListChangesResponse {
-  readonly changes?: readonly Change[];
-  readonly range?: HistoryRange;
-  readonly hasMore?: boolean;
 }
 
 /**
@@ -47,18 +42,18 @@ export async function readEntries(
 ): Promise<EntriesPage> {
   const entries: HistoryEntry[] = [];
   const listedBursts = (newer?.entries ?? []).flatMap(({ burst }) => burst ?? []);
-  const read = { first: {} as HistoryPoint, scanned: 0, changes: 0, characters: 0, cursor: newer?.next ?? '', hasMore: false };
+  const read = { first: { zxid: '0', timeMs: '0' }, scanned: 0, changes: 0, characters: 0, cursor: newer?.next ?? '', hasMore: false };
   const isFull = (): boolean => read.changes >= PAGE_CHANGES || read.characters >= PAGE_CHARACTERS;
   // The replica cannot filter by type, so a filtered list scans the changes in large queries without their data.
   const isFiltered = filter !== 'all';
-  const isSelected = ({ type, before }: Change): boolean =>
-    !isFiltered || (type === 'CHANGE_TYPE_DELETED' && (filter === 'deletions' || !isEphemeral(before?.stat ?? {})));
+  const isSelected = ({ type, before }: Json.Change): boolean =>
+    !isFiltered || (type === 'CHANGE_TYPE_DELETED' && (filter === 'deletions' || !isEphemeral(before?.stat)));
   /** Runs one query. Returns the change that starts an entry which this query must not add, or null if there is none. */
-  const list = async (limit: number, hasData: boolean): Promise<Change | null> => {
-    let unread: Change | null = null;
-    const until = untilMs === null ? {} : { until: { timeMs: String(untilMs) } };
+  const list = async (limit: number, hasData: boolean): Promise<Json.Change | null> => {
+    let unread: Json.Change | null = null;
+    const until = untilMs === null ? {} : { until: { timeMs: untilMs } };
     const request = { path, recursive, limit, withoutData: !hasData, beforeCursor: read.cursor, ...until };
-    await readHistory<ListChangesResponse>('ListChanges', request, signal, ({ changes = [], range, hasMore = false }) => {
+    await readHistory('ListChanges', request, signal, ({ changes, range, hasMore }) => {
       read.first = range?.first ?? read.first;
       read.hasMore = hasMore;
       for (const change of changes) {
@@ -76,7 +71,7 @@ export async function readEntries(
             entries.push(new HistoryEntry(listed));
           }
           read.changes += 1;
-          read.characters += (change.before?.data?.length ?? 0) + (change.after?.data?.length ?? 0);
+          read.characters += (change.before?.data.length ?? 0) + (change.after?.data.length ?? 0);
         }
         read.scanned += 1;
         read.cursor = change.cursor;

@@ -1,9 +1,10 @@
 import type { EarlierDeletions } from '@grove/diagnosis';
+import type { Json } from '@grove/wire';
 import { CallError } from '../calls';
 import { ancestorsOf } from '../tree/paths';
 import { mayHideZnodes } from '../tree/policy-restriction';
 import { readEarlierDeletions } from './earlier-deletions';
-import { readHistory, type HistoryRange } from './history-calls';
+import { readHistory } from './history-calls';
 import { unrelatedPathsOf, type RestoreTarget } from './restore-target';
 
 /** A report keeps this many steps of each action for display, and counts the others. */
@@ -21,16 +22,10 @@ export type Action = (typeof actions)[number];
 
 const WRITES = ['CREATE', 'OVERWRITE', 'DELETE'] as const;
 
-export interface RestoreStep {
-  readonly path: string;
-  readonly action: string;
-  readonly reason?: string;
-}
-
 /** The steps of a restore or of its preview, so far. */
 export class RestoreReport {
   /** `first` is the state to restore, and `last` is the state with which it was compared. */
-  range: HistoryRange = {};
+  range: Json.HistoryRange = {};
   /** The zxid of the state with which each root was compared, by path. */
   readonly comparedZxids = new Map<string, string | undefined>();
   /** The deletions just before the state to restore, which remain in effect. */
@@ -38,9 +33,9 @@ export class RestoreReport {
   /** True if the access policy can hide a part of the subtrees from the user. */
   mayBeIncomplete = false;
   total = 0;
-  private readonly groups = new Map<string, { count: number; readonly kept: RestoreStep[] }>();
+  private readonly groups = new Map<string, { count: number; readonly kept: Json.RestoreStep[] }>();
 
-  add(step: RestoreStep): void {
+  add(step: Json.RestoreStep): void {
     const group = this.groups.get(step.action) ?? { count: 0, kept: [] };
     this.groups.set(step.action, group);
     group.count += 1;
@@ -52,7 +47,7 @@ export class RestoreReport {
     return counted.reduce((sum, action) => sum + (this.groups.get(`RESTORE_ACTION_${action}`)?.count ?? 0), 0);
   }
 
-  steps(action: Action): readonly RestoreStep[] {
+  steps(action: Action): readonly Json.RestoreStep[] {
     return this.groups.get(`RESTORE_ACTION_${action}`)?.kept ?? [];
   }
 
@@ -67,11 +62,6 @@ export interface RestoreRun {
   readonly state: 'running' | 'done' | 'failed' | 'canceled';
   readonly report: RestoreReport;
   readonly error?: unknown;
-}
-
-interface RestoreResponse {
-  readonly range?: HistoryRange;
-  readonly steps?: readonly RestoreStep[];
 }
 
 /**
@@ -103,9 +93,9 @@ export function startRestore(
       const partial = preview?.mayBeIncomplete === true && { allowPartial: true };
       // A single znode is extended to its descendants only if it is the only root, because roots must not overlap.
       const withoutDescendants = !withDescendants || (!isSubtree && roots.length > 1);
-      const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants, ...mode, ...partial };
+      const request = { path, at: { zxid }, overwrite, deleteNewer, withoutDescendants, ...mode, ...partial };
       const mayRestoreSource = report.count('CREATE', 'OVERWRITE') > 0;
-      await readHistory<RestoreResponse>('Restore', request, ending.signal, ({ range, steps = [] }) => {
+      await readHistory('Restore', request, ending.signal, ({ range, steps }) => {
         if (range !== undefined) {
           report.range = range;
           report.comparedZxids.set(path, range.last?.zxid);
@@ -132,7 +122,7 @@ export function startRestore(
       );
     if (preview !== null || !withDescendants) return;
     const subtrees = roots.filter(({ isSubtree }) => isSubtree || roots.length === 1).map(({ path }) => path);
-    report.earlier = await readEarlierDeletions(subtrees, report.range.first ?? {}, ending.signal);
+    report.earlier = await readEarlierDeletions(subtrees, report.range.first, ending.signal);
   };
   onChange({ state: 'running', report });
   restoreAll().then(

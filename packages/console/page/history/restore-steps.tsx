@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { countText } from '../count-text';
@@ -5,9 +6,9 @@ import { formatCount } from '../human';
 import { useShowMore } from '../show-more';
 import { PathText, UserText } from '../user-text';
 import { Disclosure } from './disclosure';
-import { readHistory, type HistoryRange, type PastZnode } from './history-calls';
+import { readHistory } from './history-calls';
 import { HistoryError } from './history-error';
-import { actions, type Action, type RestoreReport, type RestoreStep } from './restore-run';
+import { actions, type Action, type RestoreReport } from './restore-run';
 import { ZnodeDifference } from './znode-difference';
 
 const STEPS_SHOWN = 8;
@@ -80,7 +81,7 @@ function StepList({ report, action, hasDifferences }: ListProps): JSX.Element {
   );
 }
 
-function StepText({ step: { path, reason = '' } }: { readonly step: RestoreStep }): JSX.Element {
+function StepText({ step: { path, reason } }: { readonly step: Json.RestoreStep }): JSX.Element {
   return (
     <>
       <span class="path">
@@ -93,21 +94,14 @@ function StepText({ step: { path, reason = '' } }: { readonly step: RestoreStep 
   );
 }
 
-interface Difference {
-  readonly before?: PastZnode;
-  readonly after?: PastZnode;
-  readonly dataDiffers?: boolean;
-  readonly aclDiffers?: boolean;
-}
-
 /** Reads and shows how a znode has changed between the state to restore and the previewed state. */
-function ChangeSince({ path, range }: { readonly path: string; readonly range: HistoryRange }): JSX.Element {
-  const [state, setState] = useState<{ readonly difference?: Difference; readonly error?: unknown }>({});
+function ChangeSince({ path, range }: { readonly path: string; readonly range: Json.HistoryRange }): JSX.Element {
+  const [state, setState] = useState<{ readonly difference?: Json.Difference; readonly error?: unknown }>({});
   useEffect(() => {
     const ending = new AbortController();
     const request = { path, from: { zxid: range.first?.zxid ?? '0' }, to: { zxid: range.last?.zxid ?? '0' } };
-    let difference: Difference = {};
-    readHistory<{ readonly differences?: readonly Difference[] }>('Diff', request, ending.signal, ({ differences = [] }) => {
+    let difference: Json.Difference = { path, dataDiffers: false, aclDiffers: false };
+    readHistory('Diff', request, ending.signal, ({ differences }) => {
       difference = differences[0] ?? difference;
       return 'more';
     }).then(
@@ -118,7 +112,7 @@ function ChangeSince({ path, range }: { readonly path: string; readonly range: H
   }, []);
   if (state.difference === undefined)
     return state.error === undefined ? <p class="faint">Comparing…</p> : <HistoryError error={state.error} />;
-  const { before, after, dataDiffers = false, aclDiffers = false } = state.difference;
+  const { before, after, dataDiffers, aclDiffers } = state.difference;
   return (
     <>
       <p class="faint">{dataDiffers || aclDiffers ? 'From then (−) to now (+):' : 'The data and the ACL are the same.'}</p>

@@ -1,12 +1,12 @@
+import type { Json } from '@grove/wire';
 import { compareNames } from '../tree/natural-order';
 import { ancestorsOf } from '../tree/paths';
-import type { Change, ChangeType } from './history-calls';
 
 /** A topmost path among the changes of an entry. */
 export interface TouchedRoot {
   readonly path: string;
   /** The type of the newest change of this znode. */
-  readonly type: ChangeType;
+  readonly type: Json.ChangeType;
   /** True if the znode was created or deleted, so that the root also stands for its descendants. */
   readonly isSubtree: boolean;
 }
@@ -16,7 +16,7 @@ export class TouchedRoots {
   private readonly touched = new Map<string, TouchedRoot>();
   private listed: readonly TouchedRoot[] | null = null;
 
-  add({ path, type }: Pick<Change, 'path' | 'type'>): void {
+  add({ path, type }: Pick<Json.Change, 'path' | 'type'>): void {
     const isSubtree = type === 'CHANGE_TYPE_CREATED' || type === 'CHANGE_TYPE_DELETED';
     const known = this.touched.get(path);
     if (this.isCovered(path) || (known !== undefined && (known.isSubtree || !isSubtree))) return;

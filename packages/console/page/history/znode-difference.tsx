@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { formatCount } from '../human';
@@ -6,15 +7,14 @@ import { describeIdentity, describePermissions } from '../tree/acl-text';
 import { fromBase64 } from '../tree/bytes';
 import { UserText } from '../user-text';
 import { added, dataDifference, note, removed, type DiffLine } from './data-difference';
-import type { PastZnode } from './history-calls';
 
 const LINES_SHOWN = 30;
 const LINE_CHARACTERS_MAX = 2_000;
 
 interface Props {
   /** Undefined if the znode did not exist. */
-  readonly before: PastZnode | undefined;
-  readonly after: PastZnode | undefined;
+  readonly before: Json.PastZnode | undefined;
+  readonly after: Json.PastZnode | undefined;
   readonly part: 'Data' | 'ACL';
 }
 
@@ -46,12 +46,12 @@ function Line({ line: { kind, text } }: { readonly line: DiffLine }): JSX.Elemen
   );
 }
 
-function bytesOf(znode: PastZnode | undefined): Uint8Array | null {
-  return znode === undefined ? null : fromBase64(znode.data ?? '');
+function bytesOf(znode: Json.PastZnode | undefined): Uint8Array | null {
+  return znode === undefined ? null : fromBase64(znode.data);
 }
 
-function aclDifference(before: PastZnode | undefined, after: PastZnode | undefined): readonly DiffLine[] {
-  const textsOf = (znode: PastZnode | undefined): ReadonlySet<string> =>
+function aclDifference(before: Json.PastZnode | undefined, after: Json.PastZnode | undefined): readonly DiffLine[] {
+  const textsOf = (znode: Json.PastZnode | undefined): ReadonlySet<string> =>
     new Set((znode?.acl ?? []).map((entry) => `${describeIdentity(entry)}: ${describePermissions(entry)}`));
   const [old, current] = [textsOf(before), textsOf(after)];
   const lines = [

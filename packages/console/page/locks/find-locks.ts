@@ -1,7 +1,7 @@
 import { readEphemerals } from '../sessions/read-ephemerals';
 import { callInOrder } from '../tree/in-order';
 import { isReserved } from '../tree/paths';
-import { isEphemeral, type Stat } from '../tree/znode';
+import { isEphemeral } from '../tree/znode';
 import { locksAmong } from './locks-among';
 
 /** A scan of the tree stops after this many results or pages. */
@@ -31,26 +31,20 @@ export async function findLocks(root: string, signal: AbortSignal): Promise<Foun
   return { paths: locksAmong([...(owned?.paths ?? []), ...scanned.paths]), isComplete: scanned.isComplete };
 }
 
-interface SubtreePage {
-  readonly nodes?: readonly { readonly path: string; readonly stat?: Stat; readonly unreadable?: boolean }[];
-  readonly nextPageToken?: string;
-  readonly zxid?: string;
-}
-
 /** Returns the znodes of a subtree that are ephemeral, or that may be ephemeral because the caller cannot read them. */
 async function scanEphemerals(root: string, signal: AbortSignal): Promise<FoundLocks> {
   const paths: string[] = [];
   let [pages, znodes, pageToken, hasUnreadable] = [0, 0, '', false];
   do {
     const request = { path: root, pageSize: PAGE_SIZE, pageToken, withoutData: true, ephemeralOnly: true };
-    const page = await callInOrder<SubtreePage>('GetSubtree', request, signal);
-    for (const { path, stat = {}, unreadable = false } of page.nodes ?? []) {
+    const page = await callInOrder('GetSubtree', request, signal);
+    for (const { path, stat, unreadable } of page.nodes) {
       if (unreadable || isEphemeral(stat)) paths.push(path);
       hasUnreadable ||= unreadable && !isReserved(path);
       znodes += 1;
     }
     pages += 1;
-    pageToken = page.nextPageToken ?? '';
+    pageToken = page.nextPageToken;
   } while (pageToken !== '' && znodes < ZNODES_MAX && pages < PAGES_MAX);
   return { paths, isComplete: pageToken === '' && !hasUnreadable };
 }

@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import { stream, type CallError } from '../calls';
 import { fromBase64 } from '../tree/bytes';
 import { textOf } from '../tree/data-display';
@@ -22,18 +23,6 @@ export interface Queue {
   readonly holders: readonly Holder[];
   /** Total number of holders and waiters, including those omitted from `holders` because of `HOLDERS_MAX`. */
   readonly count: number;
-}
-
-interface HoldersJson {
-  readonly holders?: readonly {
-    readonly znode?: string;
-    readonly holds?: boolean;
-    readonly token?: string;
-    readonly data?: string;
-    readonly sinceMs?: string;
-    readonly sessionId?: string;
-  }[];
-  readonly count?: number;
 }
 
 /** Maximum number of holders and waiters to show. Any further entries are only counted. */
@@ -68,14 +57,14 @@ export function followHolders(path: string, onQueue: (queue: Queue) => void, fai
     clearTimeout(timer);
     timer = setTimeout(() => onEnd(null), IDLE_TIMEOUT_MS);
   };
-  const onMessage = (message: HoldersJson): void => {
+  const onMessage = (message: Json.FollowHoldersResponse): void => {
     listen();
     onQueue(queueOf(message));
   };
   const start = (): void => {
     if (stop !== null || document.hidden) return;
     listen();
-    stop = stream<HoldersJson>('FollowHolders', { path, limit: HOLDERS_MAX }, onMessage, { service: 'RecipeService', onEnd });
+    stop = stream('FollowHolders', { path, limit: HOLDERS_MAX }, onMessage, { service: 'RecipeService', onEnd });
   };
   const onVisibility = (): void => (document.hidden ? pause() : start());
 
@@ -87,10 +76,10 @@ export function followHolders(path: string, onQueue: (queue: Queue) => void, fai
   };
 }
 
-function queueOf({ holders = [], count = 0 }: HoldersJson): Queue {
+function queueOf({ holders, count }: Json.FollowHoldersResponse): Queue {
   return {
     count,
-    holders: holders.map(({ znode = '', holds = false, token = '0', data = '', sinceMs = '0', sessionId = '0' }) => ({
+    holders: holders.map(({ znode, holds, token, data, sinceMs, sessionId }) => ({
       znode,
       holds,
       token: Number(token),

@@ -1,4 +1,5 @@
 import { LockQueue } from '@grove/lock-rules';
+import type { Json } from '@grove/wire';
 import { callInOrder } from '../tree/in-order';
 import { childOf } from '../tree/paths';
 import { readStats } from '../tree/read-stats';
@@ -19,12 +20,6 @@ export interface ListedLock {
   readonly moreHolders: number;
   /** The number of waiters, or null if the lock's children could not be read. */
   readonly waiting: number | null;
-}
-
-interface ReadResult {
-  readonly code?: string;
-  readonly getChildren?: { readonly children?: readonly string[] };
-  readonly getData?: { readonly data?: string };
 }
 
 /**
@@ -57,7 +52,8 @@ async function readHolders(znodes: readonly string[], signal: AbortSignal): Prom
   const stats = await readStats(znodes, signal);
   const existing = znodes.flatMap((znode, at) => {
     const stat = stats[at] ?? 'missing';
-    return stat === 'missing' ? [] : [{ znode, stat: stat === 'unreadable' ? {} : stat }];
+    const known: Partial<Json.Stat> = typeof stat === 'string' ? {} : stat;
+    return stat === 'missing' ? [] : [{ znode, stat: known }];
   });
   const named = existing.filter(({ stat: { dataLength = 0 } }) => dataLength > 0 && dataLength <= NAME_BYTES_MAX).map(({ znode }) => znode);
   const results = await multiRead('getData', named, signal);
@@ -71,16 +67,16 @@ async function readHolders(znodes: readonly string[], signal: AbortSignal): Prom
 }
 
 /** Performs one kind of read on many paths, and returns the results in the order of `paths`. */
-async function multiRead(read: 'getChildren' | 'getData', paths: readonly string[], signal: AbortSignal): Promise<readonly ReadResult[]> {
-  const all: ReadResult[] = [];
+async function multiRead(
+  read: 'getChildren' | 'getData',
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly Json.MultiReadPartResult[]> {
+  const all: Json.MultiReadPartResult[] = [];
   for (let at = 0; at < paths.length; at += READS_PER_REQUEST) {
     const parts = paths.slice(at, at + READS_PER_REQUEST).map((path) => ({ [read]: { path } }));
-    const response = await callInOrder<{ readonly results?: readonly ReadResult[]; readonly zxid?: string }>(
-      'MultiRead',
-      { parts },
-      signal,
-    );
-    all.push(...(response.results ?? []));
+    const response = await callInOrder('MultiRead', { parts }, signal);
+    all.push(...response.results);
   }
   return all;
 }

@@ -1,6 +1,6 @@
 import { CallError, call } from '../calls';
 import { closeSessions, type Closing } from '../sessions/close-sessions';
-import { isEphemeral, type Znode } from '../tree/znode';
+import { isEphemeral } from '../tree/znode';
 import type { Holder } from './follow-holders';
 
 /** A holder can update the data of its lock node between the check and the delete. */
@@ -13,7 +13,7 @@ const ATTEMPTS_MAX = 3;
 export async function releaseLock({ znode: path, token }: Pick<Holder, 'znode' | 'token'>, closing: Required<Closing>): Promise<boolean> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      const { stat } = await call<Znode>('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
+      const { stat } = await call('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
       if (stat === undefined || Number(stat.czxid) !== token) return false;
       if (isEphemeral(stat) && !closing.force) return await closeSessions([Number(stat.ownerSessionId)], closing);
       await call('Delete', { path, expectedMzxid: stat.mzxid });

@@ -74,7 +74,7 @@ function InstanceRow({ instance: { path, address, metadata, stat } }: { readonly
           ))}
         </span>
       </td>
-      <td data-label="Registered">{stat === null ? '–' : <Ago ms={stat.ctimeMs ?? 0} />}</td>
+      <td data-label="Registered">{stat === null ? '–' : <Ago ms={stat.ctimeMs} />}</td>
       <td data-label="Session">{sessionId === '0' ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
       <td data-label="Znode">
         <a class="path" href={hashOf('tree', path)} title={escapeInvisible(path)}>

@@ -1,5 +1,7 @@
+import type { Json } from '@grove/wire';
+import { statWith } from '../tree/stat.testkit';
 import { registrationOf } from './registration';
-import { filterServices, servicesAmong, type SubtreeNode } from './services-among';
+import { filterServices, servicesAmong } from './services-among';
 
 const curator =
   '{"name":"a","id":"1","address":"h","port":null,"sslPort":443,"payload":{"z":1},"registrationTimeUTC":1,"serviceType":"STATIC"}';
@@ -35,19 +37,23 @@ test('limits what it keeps of a large or deeply nested registration', () => {
   for (const text of texts) expect(JSON.stringify(registrationOf(btoa(text), text.length)).length).toBeLessThan(400);
 });
 
-const ephemeral = (path: string, czxid: number, text = ''): SubtreeNode => ({
+const node = (path: string, stat: Partial<Json.Stat> | null, text = ''): Json.SubtreeNode => ({
   path,
   data: btoa(text),
-  stat: { kind: 'NODE_KIND_EPHEMERAL', czxid: String(czxid) },
+  noData: false,
+  unreadable: stat === null,
+  ...(stat !== null && { stat: statWith(stat) }),
 });
+const ephemeral = (path: string, czxid: number, text = ''): Json.SubtreeNode =>
+  node(path, { kind: 'NODE_KIND_EPHEMERAL', czxid: String(czxid) }, text);
 const services = servicesAmong('/s', [
-  { path: '/s', stat: { numChildren: 5 } },
-  { path: '/s/idle', stat: {} },
-  { path: '/s/config', data: btoa('x'), stat: { dataLength: 1 } },
-  { path: '/s/web10/static', data: btoa(curator), stat: {} },
+  node('/s', { numChildren: 5 }),
+  node('/s/idle', {}),
+  node('/s/config', { dataLength: 1 }, 'x'),
+  node('/s/web10/static', {}, curator),
   ephemeral('/s/web9/instance-0000000002', 9, 'b:80'),
   ephemeral('/s/web9/plain', 3, 'a:80'),
-  { path: '/s/web9/instance-0000000003', unreadable: true },
+  node('/s/web9/instance-0000000003', null),
   ephemeral('/s/leader/lock-0000000001', 4),
 ]);
 

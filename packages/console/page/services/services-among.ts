@@ -1,21 +1,14 @@
 import { parseLockNode } from '@grove/lock-rules';
+import type { Json } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { nameOf } from '../tree/paths';
-import { isEphemeral, type Stat } from '../tree/znode';
+import { isEphemeral } from '../tree/znode';
 import { registrationOf, type Registration } from './registration';
-
-/** A znode of a GetSubtree response. */
-export interface SubtreeNode {
-  readonly path: string;
-  readonly data?: string;
-  readonly stat?: Stat;
-  readonly unreadable?: boolean;
-}
 
 export interface Instance extends Registration {
   readonly path: string;
   /** Null if the caller may not read the znode. */
-  readonly stat: Stat | null;
+  readonly stat: Json.Stat | null;
 }
 
 export interface Service {
@@ -30,7 +23,7 @@ const byName = new Intl.Collator('en', { numeric: true });
  * Finds the services in the subtree of `root`. A service is the parent of an instance. An instance is an ephemeral znode other than a lock
  * node, or a persistent znode in Curator's format. A child of the root that has neither data nor children is a service without instances.
  */
-export function servicesAmong(root: string, nodes: readonly SubtreeNode[]): readonly Service[] {
+export function servicesAmong(root: string, nodes: readonly Json.SubtreeNode[]): readonly Service[] {
   const services = new Map<string, Instance[]>();
   for (const node of nodes) {
     const { path, stat } = node;
@@ -50,15 +43,15 @@ export function servicesAmong(root: string, nodes: readonly SubtreeNode[]): read
     .sort((one, other) => byName.compare(one.path, other.path));
 }
 
-function isEmptyParent(stat: Stat): boolean {
-  return !isEphemeral(stat) && (stat.numChildren ?? 0) === 0 && (stat.dataLength ?? 0) === 0;
+function isEmptyParent(stat: Json.Stat): boolean {
+  return !isEphemeral(stat) && stat.numChildren === 0 && stat.dataLength === 0;
 }
 
-function instanceOf({ path, data = '', stat }: SubtreeNode): Instance | null {
+function instanceOf({ path, data, stat }: Json.SubtreeNode): Instance | null {
   const kind = parseLockNode(nameOf(path))?.kind;
   if (kind !== undefined && kind !== 'instance') return null;
   if (stat === undefined) return kind === 'instance' ? { path, stat: null, address: '', metadata: [], isCurator: false } : null;
-  const registration = registrationOf(data, stat.dataLength ?? 0);
+  const registration = registrationOf(data, stat.dataLength);
   return kind === 'instance' || isEphemeral(stat) || registration.isCurator ? { path, stat, ...registration } : null;
 }
 

@@ -1,8 +1,9 @@
+import type { Json } from '@grove/wire';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { followChanges } from '../follow-changes';
 import { callInOrder, observeZxid } from '../tree/in-order';
-import { servicesAmong, type Service, type SubtreeNode } from './services-among';
+import { servicesAmong, type Service } from './services-among';
 
 /** The view stops reading a subtree after this many znodes or base64 characters. */
 const ZNODES_MAX = 20_000;
@@ -70,25 +71,19 @@ export function useServices(root: string): FollowedServices {
   return state;
 }
 
-interface SubtreePage {
-  readonly nodes?: readonly SubtreeNode[];
-  readonly nextPageToken?: string;
-  readonly zxid?: string;
-}
-
 async function readServices(root: string, signal: AbortSignal): Promise<ServicesRead> {
-  const nodes = new Map<string, SubtreeNode>();
+  const nodes = new Map<string, Json.SubtreeNode>();
   let characters = 0;
   let pageToken = '';
   do {
-    const page = await callInOrder<SubtreePage>('GetSubtree', { path: root, pageSize: PAGE_SIZE, pageToken }, signal);
-    for (const node of page.nodes ?? []) {
+    const page = await callInOrder('GetSubtree', { path: root, pageSize: PAGE_SIZE, pageToken }, signal);
+    for (const node of page.nodes) {
       nodes.set(node.path, node);
-      characters += node.data?.length ?? 0;
+      characters += node.data.length;
     }
-    pageToken = page.nextPageToken ?? '';
+    pageToken = page.nextPageToken;
   } while (pageToken !== '' && nodes.size < ZNODES_MAX && characters < CHARACTERS_MAX);
   const all = [...nodes.values()];
-  const unreadable = all.filter((node) => node.unreadable === true).length;
+  const unreadable = all.filter((node) => node.unreadable).length;
   return { services: servicesAmong(root, all), znodes: all.length, unreadable, isComplete: pageToken === '' };
 }

@@ -44,7 +44,7 @@ async function mayExist(sessionId: number): Promise<boolean> {
 async function terminate(sessionId: number, force: boolean): Promise<number | null> {
   try {
     const request = { sessionId, force, noWait: true };
-    return (await call<{ readonly waitMs?: number }>('TerminateSession', request, { service: 'MaintenanceService' })).waitMs ?? 0;
+    return (await call('TerminateSession', request, { service: 'MaintenanceService' })).waitMs;
   } catch (error) {
     if (error instanceof CallError && error.reason === 'SESSIONEXPIRED') return null;
     throw error;

@@ -1,4 +1,3 @@
-import type { SessionsPage } from '@grove/wire';
 import { call } from '../calls';
 
 /** Maximum number of ListSessions pages to read. This many pages hold a few thousand sessions. */
@@ -19,11 +18,7 @@ export async function readEphemerals(root: string, signal: AbortSignal): Promise
   let isCut = false;
   let afterSessionId = 0;
   for (let page = 0; page < PAGES_MAX; page += 1) {
-    const response = await call<SessionsPage>(
-      'ListSessions',
-      { afterSessionId, owningBelow: root },
-      { service: 'DiagnosticsService', signal },
-    );
+    const response = await call('ListSessions', { afterSessionId, owningBelow: root }, { service: 'DiagnosticsService', signal });
     for (const session of response.sessions) {
       paths.push(...session.paths);
       isCut ||= session.ephemerals > session.paths.length;

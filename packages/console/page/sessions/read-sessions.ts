@@ -1,6 +1,5 @@
 import { addSession, type KnownSession } from '@grove/diagnosis';
 import type { ProbeFailure } from '@grove/diagnosis';
-import type { SessionsPage } from '@grove/wire';
 import { queryReplica, clusterMembers } from '../cluster/query-replicas';
 
 /** Number of ephemeral znode paths shown in each row of the session table. The details panel of a session loads more paths. */
@@ -38,7 +37,7 @@ export async function readSessions(
   while (cursors.length > 0 && !signal.aborted) {
     const responses = await Promise.all(
       cursors.map(({ replica, afterSessionId }) =>
-        queryReplica<SessionsPage>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
+        queryReplica(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
       ),
     );
     cursors = [];

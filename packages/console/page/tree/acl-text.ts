@@ -1,4 +1,4 @@
-import type { Acl } from './znode';
+import type { Json } from '@grove/wire';
 
 const words: readonly (readonly [number, string])[] = [
   [1, 'read'],
@@ -9,15 +9,15 @@ const words: readonly (readonly [number, string])[] = [
 ];
 
 /** Describes the permissions of an ACL entry. */
-export function describePermissions({ rights = 0 }: Acl): string {
+export function describePermissions({ rights }: Json.Acl): string {
   if (rights === 31) return 'all permissions';
   const allowed = words.filter(([right]) => (rights & right) !== 0).map(([, word]) => word);
   return allowed.length === 0 ? 'no permissions' : allowed.join(', ');
 }
 
 /** Describes the identity of an ACL entry. */
-export function describeIdentity({ identity = {} }: Acl): string {
-  const { scheme = '', id = '' } = identity;
+export function describeIdentity({ identity }: Json.Acl): string {
+  const { scheme = '', id = '' } = identity ?? {};
   switch (scheme) {
     case 'world':
       return 'Anyone (world:anyone)';

@@ -53,7 +53,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
         sequential: form.isSequential,
         ...(form.kind === 'NODE_KIND_TTL' && { ttlMs: String(Math.round(Number(form.seconds) * 1_000)) }),
       };
-      const { path, zxid } = await call<{ readonly path: string; readonly zxid?: string }>('Create', request, { requestId });
+      const { path, zxid } = await call('Create', request, { requestId });
       observeZxid(zxid);
       onClose();
       znodeTab.set('Data');

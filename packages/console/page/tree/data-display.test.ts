@@ -67,8 +67,10 @@ test('bytes round-trip through base64 and hex', () => {
 });
 
 test('describes ACL entries in words', () => {
-  const words = (permissions: number, scheme: string, id: string): string =>
-    `${describeIdentity({ identity: { scheme, id } })}: ${describePermissions({ rights: permissions })}`;
+  const words = (rights: number, scheme: string, id: string): string => {
+    const entry = { rights, identity: { scheme, id }, noRights: false };
+    return `${describeIdentity(entry)}: ${describePermissions(entry)}`;
+  };
   expect(words(31, 'world', 'anyone')).toBe('Anyone (world:anyone): all permissions');
   expect(words(5, 'digest', 'bob:x')).toBe('User bob: read, create children');
   expect(words(0, 'ip', '10.0.0.0/8')).toBe('Clients from 10.0.0.0/8: no permissions');

@@ -1,20 +1,20 @@
+import type { Json } from '@grove/wire';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { Bytes as Size } from '../components';
 import { UserText } from '../user-text';
 import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
 import { displayOf } from './data-display';
-import type { Znode } from './znode';
 
 /** Number of characters that are shown initially. The limit exists because browsers are slow to render a megabyte of text. */
 const charactersAtFirst = 50_000;
 
 /** Shows a znode's data in its detected format. */
-export function DataView({ znode }: { readonly znode: Znode }) {
-  const bytes = useMemo(() => fromBase64(znode.data ?? ''), [znode.data]);
+export function DataView({ znode }: { readonly znode: Json.GetDataResponse }) {
+  const bytes = useMemo(() => fromBase64(znode.data), [znode.data]);
   const { isDamaged, unpacked } = useUnpacked(bytes);
   const { kind, text, annotation } = useMemo(() => displayOf(unpacked ?? bytes), [bytes, unpacked]);
   const [showsAll, setShowsAll] = useState(false);
-  if (kind === 'empty') return <p class="faint">{znode.noData === true ? 'No data.' : 'Empty data.'}</p>;
+  if (kind === 'empty') return <p class="faint">{znode.noData ? 'No data.' : 'Empty data.'}</p>;
   const isShort = showsAll || text.length <= charactersAtFirst;
   return (
     <>

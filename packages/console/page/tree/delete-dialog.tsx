@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
@@ -12,14 +13,14 @@ import { changedPaths, deleteListed, listSubtree, lockNodesIn, type Listing } fr
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';
 import { Notices } from './transfer/task-dialog';
-import { isEphemeral, type ChildrenPage, type Stat } from './znode';
+import { isEphemeral } from './znode';
 
 const namesShown = 5;
 const conflicts = ['BADVERSION', 'NOTEMPTY', 'NONODE'];
 
 /** The znode state that the dialog shows when it asks the user to confirm the deletion. */
 interface DeletePreview {
-  readonly stat: Stat;
+  readonly stat: Json.Stat | undefined;
   readonly listing: Listing;
   /** Number of descendants. */
   readonly count: number;
@@ -72,7 +73,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
       }
       if (!closing.force && now.locks.includes(path)) {
         setWaiting(true);
-        await closeOwner(Number(now.stat.ownerSessionId), closing).finally(() => setWaiting(false));
+        await closeOwner(Number(now.stat?.ownerSessionId), closing).finally(() => setWaiting(false));
         return true;
       }
       // Only deletions by other clients let the loop continue, so it ends.
@@ -109,7 +110,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setDeleting(false);
   };
 
-  const { stat = {}, count = 0, names = [], locks = [] } = seen ?? {};
+  const { stat, count = 0, names = [], locks = [] } = seen ?? {};
   const isBlocked = locks.length > 0 && !locks.includes(path) && !closing.force;
   return (
     <Dialog title="Delete znode?" onClose={onClose} isBusy={isDeleting} onStop={stop}>
@@ -141,7 +142,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
         )}
         {locks.length > 0 && controls}
         {locks.length === 0 && isEphemeral(stat) && (
-          <p class="warning">This ephemeral znode belongs to session {stat.ownerSessionId}, which may be using it to hold a lock.</p>
+          <p class="warning">This ephemeral znode belongs to session {stat?.ownerSessionId}, which may be using it to hold a lock.</p>
         )}
         <ErrorNote error={error} />
         {!isDeleting && deleted > 0 && <p class="warning">{`The deletion is incomplete: ${formatCount(deleted)} already deleted.`}</p>}
@@ -173,10 +174,10 @@ async function closeOwner(owner: number, closing: Closing): Promise<void> {
 
 /** Reads the subtree with linearizable consistency. */
 async function readPreview(path: string, signal: AbortSignal): Promise<DeletePreview> {
-  const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
-  const [{ count = '0' }, { children = [], stat = {} }, listing] = await Promise.all([
-    callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', request, signal),
-    callInOrder<ChildrenPage>('GetChildren', { ...request, pageSize: namesShown }, signal),
+  const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } } as const;
+  const [{ count }, { children, stat }, listing] = await Promise.all([
+    callInOrder('GetAllChildrenNumber', request, signal),
+    callInOrder('GetChildren', { ...request, pageSize: namesShown }, signal),
     listSubtree(path, signal),
   ]);
   return { stat, listing, count: Number(count), names: [...children].sort(compareNames), locks: lockNodesIn(listing) };

@@ -1,35 +1,26 @@
 import { batchesOf } from '@grove/subtree';
 import { isLockName } from '@grove/lock-rules';
+import type { Json } from '@grove/wire';
 import { call } from '../calls';
 import { callInOrder } from './in-order';
 import { nameOf } from './paths';
 import { readLimits } from './transfer/connect-cluster';
-import { isEphemeral, type Stat } from './znode';
+import { isEphemeral } from './znode';
 
 /** An upper bound for the encoded size of one deletion, excluding its path. */
 const partBytes = 100;
 
 /** The stats of a subtree's znodes, by path. The stat of an unreadable znode is null. */
-export type Listing = ReadonlyMap<string, Stat | null>;
-
-interface SubtreePage {
-  readonly nodes?: readonly { readonly path: string; readonly stat?: Stat }[];
-  readonly nextPageToken?: string;
-}
-
-interface MultiResponse {
-  readonly results?: readonly { readonly delete?: { readonly deleted?: number } }[];
-  readonly zxid?: string;
-}
+export type Listing = ReadonlyMap<string, Json.Stat | null>;
 
 export async function listSubtree(root: string, signal: AbortSignal): Promise<Listing> {
-  const listing = new Map<string, Stat | null>();
+  const listing = new Map<string, Json.Stat | null>();
   let pageToken = '';
   do {
-    const request = { path: root, withoutData: true, pageToken, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
-    const page = await call<SubtreePage>('GetSubtree', request, { signal });
-    for (const { path, stat } of page.nodes ?? []) listing.set(path, Number(stat?.czxid ?? 0) === 0 ? null : (stat ?? null));
-    pageToken = page.nextPageToken ?? '';
+    const request = { path: root, withoutData: true, pageToken, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } } as const;
+    const page = await call('GetSubtree', request, { signal });
+    for (const { path, stat } of page.nodes) listing.set(path, Number(stat?.czxid ?? 0) === 0 ? null : (stat ?? null));
+    pageToken = page.nextPageToken;
   } while (pageToken !== '');
   return listing;
 }
@@ -41,7 +32,7 @@ export function lockNodesIn(listing: Listing): string[] {
 
 /** Returns the paths that were created, or whose data or ACL changed, between two listings. */
 export function changedPaths(before: Listing, after: Listing): string[] {
-  const stateOf = (stat: Stat | null | undefined): string => `${stat?.mzxid ?? 0} ${stat?.aversion ?? 0}`;
+  const stateOf = (stat: Json.Stat | null | undefined): string => `${stat?.mzxid ?? 0} ${stat?.aversion ?? 0}`;
   return [...after].filter(([path, stat]) => !before.has(path) || stateOf(before.get(path)) !== stateOf(stat)).map(([path]) => path);
 }
 
@@ -62,11 +53,11 @@ export async function deleteListed(
     signal.throwIfAborted();
     const parts = paths.map((path) => {
       const stat = listing.get(path) ?? null;
-      const conditions = stat !== null && { expectedMzxid: stat.mzxid, expectedAversion: stat.aversion ?? 0 };
+      const conditions = stat !== null && { expectedMzxid: stat.mzxid, expectedAversion: stat.aversion };
       // The server protects a lock node only against subtree deletions. An ephemeral znode has no children that could be deleted with it.
       return { delete: { path, subtree: stat === null || isEphemeral(stat), breakLocks, ...conditions } };
     });
-    const { results = [] } = await callInOrder<MultiResponse>('Multi', { parts });
+    const { results } = await callInOrder('Multi', { parts });
     onDeleted(results.reduce((sum, result) => sum + (result.delete?.deleted ?? 1), 0));
   }
 }

@@ -3,7 +3,6 @@ import { CallError } from '../calls';
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';
 import { childOf } from './paths';
-import type { ChildrenPage } from './znode';
 
 const pageSize = 2_000;
 const namesPageSize = 10_000;
@@ -70,16 +69,14 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
   while (open.length > 0) {
     const responses = await Promise.all(
       open.map(async (each) => {
-        const page = await nullIfUnreadable(
-          callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal),
-        );
-        return { ...each, page: page ?? {}, pageToken: page?.nextPageToken ?? '' };
+        const page = await nullIfUnreadable(callInOrder('GetChildren', { ...each.request, pageToken: each.pageToken }, signal));
+        return { ...each, page, pageToken: page?.nextPageToken ?? '' };
       }),
     );
     for (const { path, page } of responses) {
       const children = [
-        ...(page.children ?? []).map((name) => ({ name, children: 0 })),
-        ...(page.entries ?? []).map(({ name, stat }) => ({ name, children: stat?.numChildren ?? 0 })),
+        ...(page?.children ?? []).map((name) => ({ name, children: 0 })),
+        ...(page?.entries ?? []).map(({ name, stat }) => ({ name, children: stat?.numChildren ?? 0 })),
       ];
       yield children.map((child) => ({ ...child, path: childOf(path, child.name) }));
     }
@@ -91,10 +88,10 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
 async function isFlat(path: string, children: number, signal: AbortSignal): Promise<boolean> {
   if (children < longList) return false;
   const [all, own] = await Promise.all([
-    nullIfUnreadable(callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', { path }, signal)),
-    nullIfUnreadable(callInOrder<ChildrenPage>('Exists', { path }, signal)),
+    nullIfUnreadable(callInOrder('GetAllChildrenNumber', { path }, signal)),
+    nullIfUnreadable(callInOrder('Exists', { path }, signal)),
   ]);
-  return all !== null && Number(all.count ?? 0) === own?.stat?.numChildren;
+  return all !== null && Number(all.count) === own?.stat?.numChildren;
 }
 
 /** Returns null if the znode no longer exists or the caller may not read it, so that the search skips it. */

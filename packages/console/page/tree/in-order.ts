@@ -1,4 +1,4 @@
-import { call } from '../calls';
+import { call, type Method, type RequestOf, type ResponseOf } from '../calls';
 
 /**
  * The highest zxid seen in any response. It is sent as `minZxid` so that a read after a failover never returns older data than an earlier
@@ -7,10 +7,10 @@ import { call } from '../calls';
 let seenZxid = 0;
 
 /** Calls an RPC like `call`, but guarantees monotonic reads: the response is never older than an earlier response. */
-export async function callInOrder<T extends { readonly zxid?: string }>(method: string, request: object, signal?: AbortSignal): Promise<T> {
+export async function callInOrder<M extends Method>(method: M, request: RequestOf<M>, signal?: AbortSignal): Promise<ResponseOf<M>> {
   const options = seenZxid > 0 ? { call: { minZxid: String(seenZxid) } } : {};
-  const response = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
-  observeZxid(response.zxid);
+  const response = await call(method, { ...options, ...request }, signal === undefined ? {} : { signal });
+  observeZxid((response as { readonly zxid?: string }).zxid);
   return response;
 }
 

@@ -9,11 +9,9 @@ export const MAY_BE_INCOMPLETE =
 export async function mayHideZnodes(paths: readonly string[], signal: AbortSignal): Promise<boolean> {
   if (!(await isRestrictedByPolicy(signal))) return false;
   for (const path of paths) {
-    const info = await call<{ readonly mayHideZnodes?: boolean }>('GetHistoryInfo', { path }, { service: 'HistoryService', signal }).catch(
-      (error: unknown) => {
-        if (!(error instanceof CallError)) throw error;
-      },
-    );
+    const info = await call('GetHistoryInfo', { path }, { service: 'HistoryService', signal }).catch((error: unknown) => {
+      if (!(error instanceof CallError)) throw error;
+    });
     if (info?.mayHideZnodes !== false) return true;
   }
   return false;
@@ -22,7 +20,7 @@ export async function mayHideZnodes(paths: readonly string[], signal: AbortSigna
 /** Throws if a copy or move would take a subtree out from under a denial of the access policy. */
 export async function checkDenials(path: string, destination: string, isMove: boolean, signal: AbortSignal): Promise<void> {
   const options = { service: 'HistoryService', signal } as const;
-  const info = await call<{ readonly liftedDenials?: number }>('GetHistoryInfo', { path, destination }, options);
+  const info = await call('GetHistoryInfo', { path, destination }, options);
   const error = liftedDenialError(path, destination, isMove, info.liftedDenials);
   if (error !== null) throw new Error(`${error}, or run \`grove ${isMove ? 'mv' : 'cp -r'} --ignore-denials\``);
 }
@@ -35,6 +33,6 @@ async function isRestrictedByPolicy(signal: AbortSignal): Promise<boolean> {
     if (!(error instanceof CallError && (error.reason === 'NONODE' || error.reason === 'NOAUTH'))) throw error;
     if (error.reason === 'NONODE') return false;
   }
-  const { identities = [] } = await call<{ readonly identities?: readonly { readonly scheme: string }[] }>('WhoAmI', {}, { signal });
+  const { identities } = await call('WhoAmI', {}, { signal });
   return !identities.some(({ scheme }) => scheme === 'super');
 }

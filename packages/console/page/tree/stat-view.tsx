@@ -1,8 +1,8 @@
+import type { Json } from '@grove/wire';
 import type { ComponentChildren } from 'preact';
 import { duration, formatCount } from '../human';
 import { Ago, Bytes } from '../components';
 import { hashOf } from '../route';
-import type { Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {
   NODE_KIND_EPHEMERAL: 'Ephemeral: deleted when its session ends',
@@ -11,8 +11,8 @@ const kinds: Readonly<Record<string, string>> = {
 };
 
 /** Shows a znode's stat fields. */
-export function StatView({ stat }: { readonly stat: Stat }) {
-  const { ctimeMs = '0', mtimeMs = '0', version = 0, cversion = 0, aversion = 0, kind = '', ownerSessionId = '0', ttlMs = '0' } = stat;
+export function StatView({ stat }: { readonly stat: Json.Stat }) {
+  const { ctimeMs, mtimeMs, version, cversion, aversion, kind, ownerSessionId, ttlMs } = stat;
   return (
     <dl class="facts">
       <StatField name="Kind">
@@ -36,14 +36,14 @@ export function StatView({ stat }: { readonly stat: Stat }) {
         </StatField>
       )}
       <StatField name="Data size">
-        <Bytes count={stat.dataLength ?? 0} />
+        <Bytes count={stat.dataLength} />
       </StatField>
-      <StatField name="Children">{formatCount(stat.numChildren ?? 0)}</StatField>
+      <StatField name="Children">{formatCount(stat.numChildren)}</StatField>
       <StatField name="Versions">
         data {version}, children {cversion}, ACL {aversion}
       </StatField>
       <StatField name="Zxids">
-        created {stat.czxid ?? 0}, data {stat.mzxid ?? 0}, children {stat.pzxid ?? 0}
+        created {stat.czxid}, data {stat.mzxid}, children {stat.pzxid}
       </StatField>
     </dl>
   );

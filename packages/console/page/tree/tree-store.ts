@@ -1,10 +1,10 @@
+import type { Json } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { CallError } from '../calls';
-import { followChanges, type ChangeEvent } from '../follow-changes';
+import { followChanges } from '../follow-changes';
 import { Store } from '../store';
 import { callInOrder, observeZxid, resetSeenZxid } from './in-order';
 import { TreeRows } from './tree-rows';
-import type { ChildrenPage, Stat } from './znode';
 
 const pageSize = 10_000;
 /** Maximum number of children to load for one znode. Browsers cannot render an element that is much taller than this many rows. */
@@ -21,14 +21,9 @@ const pollIntervalMs = 1_000;
 const renderIntervalMs = 80;
 
 interface CachedStat {
-  readonly stat: Stat | null;
+  readonly stat: Json.Stat | null;
   /** The zxid of the change that made this entry stale, or 0 if it is current. */
   readonly staleSinceZxid: number;
-}
-
-interface MultiReadResponse {
-  readonly results?: readonly { readonly exists?: { readonly stat?: Stat } }[];
-  readonly zxid?: string;
 }
 
 /** Keeps the expanded part of the tree in sync with the cluster. */
@@ -86,7 +81,7 @@ class TreeStore {
   }
 
   /** Returns the cached stat of a znode, or null if the stat has not been loaded. */
-  statOf(path: string): Stat | null {
+  statOf(path: string): Json.Stat | null {
     return this.stats.get(path)?.stat ?? null;
   }
 
@@ -115,7 +110,7 @@ class TreeStore {
     let hasChanged = false;
     try {
       const request = { parts: paths.map((path) => ({ exists: { path } })) };
-      const { results = [], zxid = '0' } = await callInOrder<MultiReadResponse>('MultiRead', request);
+      const { results, zxid } = await callInOrder('MultiRead', request);
       if (this.stats.size > cachedStatsMax) this.stats.clear();
       for (const [index, path] of paths.entries()) {
         const before = this.stats.get(path);
@@ -148,11 +143,11 @@ class TreeStore {
       let pageToken = '';
       do {
         const request = { path, pageSize, ...(pageToken !== '' && { pageToken }) };
-        const page = await callInOrder<ChildrenPage>('GetChildren', request, reading.signal);
+        const page = await callInOrder('GetChildren', request, reading.signal);
         if (reading.signal.aborted) return;
-        this.rows.addPage(path, page.children ?? [], Number(page.zxid ?? 0));
+        this.rows.addPage(path, page.children, Number(page.zxid));
         this.draw();
-        pageToken = page.nextPageToken ?? '';
+        pageToken = page.nextPageToken;
       } while (pageToken !== '' && this.rows.childrenKnown(path) < childrenMax);
       this.rows.finish(path, pageToken === '');
     } catch (error) {
@@ -166,7 +161,7 @@ class TreeStore {
     this.draw();
   }
 
-  private apply(events: readonly ChangeEvent[]): void {
+  private apply(events: readonly Json.WatchEvent[]): void {
     observeZxid(events.at(-1)?.zxid);
     const nowMs = performance.now();
     if (this.changedAtMs.size > cachedStatsMax) this.changedAtMs.clear();

@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import { useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
 import { usePolling } from '../cluster/use-polling';
@@ -22,7 +23,7 @@ import { CopyDialog, copyForm, moveForm } from './transfer/copy-dialog';
 import { ExportDialog } from './transfer/export-dialog';
 import { ImportDialog, importForm } from './transfer/import-dialog';
 import { unsaved, type Form } from './unsaved';
-import { isEphemeral, type Stat, type Znode } from './znode';
+import { isEphemeral } from './znode';
 import { znodeTab, znodeTabs } from './znode-tab';
 
 type OpenDialog = 'create' | 'delete' | 'copy' | 'move' | 'export' | 'import';
@@ -62,7 +63,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
     dialogForms.get(open)?.discard(path);
     setOpen(null);
   };
-  const stat = znode?.stat ?? {};
+  const stat = znode?.stat;
   const isGone = error instanceof CallError && error.reason === 'NONODE';
   const exists = znode !== null && !isGone;
   const mayHaveChildren = exists && !isEphemeral(stat);
@@ -134,7 +135,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
                 <DataView znode={znode} />
               </section>
             )}
-            <StatView stat={stat} />
+            {stat !== undefined && <StatView stat={stat} />}
           </>
         )}
         {tab === 'Children' && <ChildrenTab path={path} />}
@@ -155,7 +156,7 @@ const flashes = ['flash', 'flash-again'];
 
 interface Current {
   /** The znode as of the last successful read, or null before the first successful read. */
-  readonly znode: Znode | null;
+  readonly znode: Json.GetDataResponse | null;
   /** Number of data changes since the view opened. */
   readonly changes: number;
   readonly error: unknown;
@@ -165,18 +166,18 @@ interface Current {
 function useZnode(path: string): Current {
   const [current, setCurrent] = useState<Current>({ znode: null, changes: 0, error: null });
   /** The stat of the last read, or null if that read failed. */
-  const read = useRef<Stat | null>(null);
+  const read = useRef<Json.Stat | null>(null);
   usePolling(
     pollIntervalMs,
     async (signal) => {
       try {
         if (read.current !== null) {
-          const { stat = {} } = await callInOrder<Znode>('Exists', { path }, signal);
+          const { stat } = await callInOrder('Exists', { path }, signal);
           if (isSame(stat, read.current)) return;
         }
-        const znode = await callInOrder<Znode>('GetData', { path }, signal);
+        const znode = await callInOrder('GetData', { path }, signal);
         if (signal.aborted) return;
-        read.current = znode.stat ?? {};
+        read.current = znode.stat ?? null;
         setCurrent(({ znode: before, changes }) => {
           const isChanged = before !== null && before.stat?.mzxid !== znode.stat?.mzxid;
           return { znode, changes: changes + Number(isChanged), error: null };
@@ -193,6 +194,6 @@ function useZnode(path: string): Current {
 }
 
 /** Returns true if the data, children and ACL are all unchanged. */
-function isSame(one: Stat, other: Stat): boolean {
-  return one.mzxid === other.mzxid && one.pzxid === other.pzxid && one.aversion === other.aversion;
+function isSame(one: Json.Stat | undefined, other: Json.Stat): boolean {
+  return one?.mzxid === other.mzxid && one.pzxid === other.pzxid && one.aversion === other.aversion;
 }

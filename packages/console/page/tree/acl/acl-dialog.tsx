@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ErrorNote } from '../../components';
@@ -7,19 +8,19 @@ import { Form, useForm } from '../unsaved';
 import { isSameAcl, validateEntry, permissions } from './acl-rules';
 import { AclTable } from './acl-table';
 import { entryDraftOf, EntryFields, entryOf, type EntryDraft } from './entry-fields';
-import { lockoutBy, saveAcl, type Lockout, type StoredAcl } from './save-acl';
+import { lockoutBy, saveAcl, type Lockout } from './save-acl';
 
 export interface AclDialogProps {
   readonly path: string;
   /** The ACL when the dialog opens. Later values are ignored, and a change is detected when the user saves. */
-  readonly stored: StoredAcl;
+  readonly stored: Json.GetAclResponse;
   readonly onClose: () => void;
 }
 
 interface AclInput {
   readonly drafts: readonly EntryDraft[];
   /** The ACL that saving replaces. After a conflict, it is the other client's. */
-  readonly base: StoredAcl;
+  readonly base: Json.GetAclResponse;
   readonly hasConflict: boolean;
 }
 
@@ -34,7 +35,7 @@ interface Feedback {
 }
 
 export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Element {
-  const initial = { drafts: (stored.acl ?? []).map(entryDraftOf), base: stored, hasConflict: false };
+  const initial = { drafts: stored.acl.map(entryDraftOf), base: stored, hasConflict: false };
   const [{ drafts, base, hasConflict }, update] = useForm(aclForm, path, initial);
   const [feedback, setFeedback] = useState<Feedback>({});
   const [isSaving, setSaving] = useState(false);
@@ -45,7 +46,7 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
   };
 
   const attempt = async (acceptsLockout: boolean): Promise<Feedback> => {
-    const before = base.acl ?? [];
+    const before = base.acl;
     const acl = await Promise.all(drafts.map(entryOf));
     const messages = acl.map((entry) => validateEntry(entry, before));
     if (acl.length === 0) throw new Error('An ACL needs at least one entry. Add one.');
@@ -100,7 +101,7 @@ export function AclDialog({ path, stored, onClose }: AclDialogProps): JSX.Elemen
         {hasConflict && (
           <section class="warning" role="alert">
             Another client changed this ACL or recreated the znode, so your changes were not saved. The ACL is now:
-            <AclTable label="Current ACL" acl={base.acl ?? []} />
+            <AclTable label="Current ACL" acl={base.acl} />
           </section>
         )}
         {feedback.lockout !== undefined && <LockoutWarning lockout={feedback.lockout} onAccept={() => !isSaving && void save(true)} />}
@@ -126,7 +127,7 @@ function LockoutWarning({ lockout: { losesAdmin, identities }, onAccept }: { rea
         {losesAdmin
           ? 'No entry is known to give you the admin permission, which you need to change the ACL again.'
           : 'No entry is known to give you the read permission.'}{' '}
-        Your identities: <UserText text={identities.map(({ scheme = '', id = '' }) => `${scheme}:${id}`).join(', ') || 'none'} />.
+        Your identities: <UserText text={identities.map(({ scheme, id }) => `${scheme}:${id}`).join(', ') || 'none'} />.
       </p>
       <div>
         <button type="button" class="danger" onClick={onAccept}>

@@ -1,7 +1,7 @@
-import type { Acl } from '../znode';
+import type { Json } from '@grove/wire';
 import { grantedBy, validateEntry } from './acl-rules';
 
-const entry = (scheme: string, id: string, rights = 31): Acl => ({ rights, identity: { scheme, id } });
+const entry = (scheme: string, id: string, rights = 31): Json.Acl => ({ rights, identity: { scheme, id }, noRights: false });
 const hash = `${'A'.repeat(27)}=`;
 const caller = [
   { scheme: 'ip', id: '10.1.2.3' },

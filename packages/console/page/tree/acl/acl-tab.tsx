@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import { isMasked } from '@grove/wire/dist/client/acl';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -6,13 +7,12 @@ import { ErrorNote } from '../../components';
 import { callInOrder } from '../in-order';
 import { AclDialog, aclForm } from './acl-dialog';
 import { AclTable } from './acl-table';
-import type { StoredAcl } from './save-acl';
 
 const pollIntervalMs = 1_000;
 
 /** Shows and edits a znode's ACL. It does not depend on reading the znode, because the admin permission suffices for both. */
 export function AclTab({ path }: { readonly path: string }): JSX.Element {
-  const [{ stored, error }, setState] = useState<{ readonly stored?: StoredAcl; readonly error?: unknown }>({});
+  const [{ stored, error }, setState] = useState<{ readonly stored?: Json.GetAclResponse; readonly error?: unknown }>({});
   const [edited, setEdited] = useState(() => aclForm.get(path)?.base ?? null);
   const close = (): void => {
     aclForm.discard(path);
@@ -21,7 +21,7 @@ export function AclTab({ path }: { readonly path: string }): JSX.Element {
   usePolling(
     pollIntervalMs,
     async (signal) => {
-      const next = await callInOrder<StoredAcl>('GetAcl', { path }, signal).then(
+      const next = await callInOrder('GetAcl', { path }, signal).then(
         (response) => ({ stored: response }),
         (failure: unknown) => ({ error: failure }),
       );
@@ -36,7 +36,7 @@ export function AclTab({ path }: { readonly path: string }): JSX.Element {
       <ErrorNote error={error} />
       {stored !== undefined && (
         <>
-          <AclTable label="ACL entries" acl={stored.acl ?? []} />
+          <AclTable label="ACL entries" acl={stored.acl} />
           <p class="faint note">
             ACL version {stored.stat?.aversion ?? 0}. Children do not inherit this ACL. If the cluster has an access policy, it applies too.
           </p>

@@ -1,8 +1,8 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { escapeInvisible } from '../../invisible-characters';
 import { UserText } from '../../user-text';
 import { toBase64 } from '../bytes';
-import type { Acl } from '../znode';
 import { permissions } from './acl-rules';
 
 /** The schemes, each with the form of its IDs. */
@@ -31,21 +31,21 @@ export interface EntryDraft {
   readonly password: string;
   readonly rights: number;
   /** The stored entry that the draft was made from. */
-  readonly stored?: Acl;
+  readonly stored?: Json.Acl;
 }
 
-export function entryDraftOf(stored: Acl, key: number): EntryDraft {
-  return { key, scheme: stored.identity?.scheme ?? '', id: stored.identity?.id ?? '', password: '', rights: stored.rights ?? 0, stored };
+export function entryDraftOf(stored: Json.Acl, key: number): EntryDraft {
+  return { key, scheme: stored.identity?.scheme ?? '', id: stored.identity?.id ?? '', password: '', rights: stored.rights, stored };
 }
 
-export async function entryOf({ scheme, id: typed, password, rights, stored }: EntryDraft): Promise<Acl> {
+export async function entryOf({ scheme, id: typed, password, rights, stored }: EntryDraft): Promise<Json.Acl> {
   let id = typed === stored?.identity?.id ? typed : typed.trim();
   if (scheme === 'digest' && password !== '') {
     const [user = ''] = id.split(':');
     const hash = await crypto.subtle.digest('SHA-1', new TextEncoder().encode(`${user}:${password}`));
     id = `${user}:${toBase64(new Uint8Array(hash))}`;
   }
-  return { rights, identity: { scheme, id }, ...(rights === 0 && stored?.noRights === true && { noRights: true }) };
+  return { rights, identity: { scheme, id }, noRights: rights === 0 && stored?.noRights === true };
 }
 
 export interface EntryFieldsProps {

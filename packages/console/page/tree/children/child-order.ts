@@ -1,9 +1,9 @@
-import type { Stat } from '../znode';
+import type { Json } from '@grove/wire';
 
 export interface Child {
   readonly name: string;
   /** Undefined if the stat was not requested, or if the caller may not read the child. */
-  readonly stat?: Stat | undefined;
+  readonly stat?: Json.Stat | undefined;
 }
 
 export const childColumns = ['Name', 'Size', 'Children', 'Modified', 'Kind'] as const;
@@ -16,11 +16,11 @@ export interface ChildOrder {
 
 const kindRanks = ['NODE_KIND_CONTAINER', 'NODE_KIND_EPHEMERAL', 'NODE_KIND_PERSISTENT', 'NODE_KIND_TTL'];
 
-const keys: Readonly<Record<Exclude<ChildColumn, 'Name'>, (stat: Stat) => number>> = {
-  Size: ({ dataLength = 0 }) => dataLength,
-  Children: ({ numChildren = 0 }) => numChildren,
-  Modified: ({ mtimeMs = '0' }) => Number(mtimeMs),
-  Kind: ({ kind = 'NODE_KIND_PERSISTENT' }) => kindRanks.indexOf(kind),
+const keys: Readonly<Record<Exclude<ChildColumn, 'Name'>, (stat: Json.Stat) => number>> = {
+  Size: ({ dataLength }) => dataLength,
+  Children: ({ numChildren }) => numChildren,
+  Modified: ({ mtimeMs }) => Number(mtimeMs),
+  Kind: ({ kind }) => kindRanks.indexOf(kind),
 };
 
 /** Sorts children that are in name order. Equal children stay in that order, and those without a stat come last. */

@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { Ago, Bytes, ErrorNote } from '../../components';
@@ -5,7 +6,6 @@ import { duration, formatCount } from '../../human';
 import { hashOf } from '../../route';
 import { UserText } from '../../user-text';
 import { childOf } from '../paths';
-import type { Stat } from '../znode';
 import { znodeTab } from '../znode-tab';
 import { childColumns, sortChildren, type ChildColumn, type ChildOrder } from './child-order';
 import { listedChildrenMax, useChildren, useChildStats } from './use-children';
@@ -133,7 +133,7 @@ function SortHeader({ column, order, onSort }: { readonly column: ChildColumn; r
 }
 
 /** `stat` is undefined while it is loading, and null if the caller may not read the child. */
-function ChildRow({ parent, name, stat }: { readonly parent: string; readonly name: string; readonly stat: Stat | null | undefined }) {
+function ChildRow({ parent, name, stat }: { readonly parent: string; readonly name: string; readonly stat: Json.Stat | null | undefined }) {
   const openLeaf = (): void => {
     if ((stat?.numChildren ?? 0) === 0) znodeTab.set('Data');
   };
@@ -151,12 +151,12 @@ function ChildRow({ parent, name, stat }: { readonly parent: string; readonly na
       ) : (
         <>
           <td class="number">
-            <Bytes count={stat.dataLength ?? 0} />
+            <Bytes count={stat.dataLength} />
           </td>
           <td class="number" data-unit={stat.numChildren === 1 ? 'child' : 'children'}>
-            {formatCount(stat.numChildren ?? 0)}
+            {formatCount(stat.numChildren)}
           </td>
-          <td>{Number(stat.mtimeMs) > 0 && <Ago ms={stat.mtimeMs ?? 0} />}</td>
+          <td>{Number(stat.mtimeMs) > 0 && <Ago ms={stat.mtimeMs} />}</td>
           <td>
             <Kind stat={stat} />
           </td>
@@ -166,7 +166,7 @@ function ChildRow({ parent, name, stat }: { readonly parent: string; readonly na
   );
 }
 
-function Kind({ stat: { kind, ownerSessionId = '0', ttlMs = '0' } }: { readonly stat: Stat }) {
+function Kind({ stat: { kind, ownerSessionId, ttlMs } }: { readonly stat: Json.Stat }) {
   if (kind === 'NODE_KIND_CONTAINER') return <>Container</>;
   if (kind === 'NODE_KIND_TTL') return <>TTL {duration(Number(ttlMs))}</>;
   if (kind !== 'NODE_KIND_EPHEMERAL') return <span class="faint">Persistent</span>;

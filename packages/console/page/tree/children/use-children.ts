@@ -1,10 +1,10 @@
+import type { Json } from '@grove/wire';
 import { useRef, useState } from 'preact/hooks';
 import { LOW_DUTY_CYCLE, usePolling } from '../../cluster/use-polling';
 import { callInOrder } from '../in-order';
 import { compareNames } from '../natural-order';
 import { childOf } from '../paths';
 import { readStats } from '../read-stats';
-import type { ChildrenPage, Stat, Znode } from '../znode';
 import type { Child } from './child-order';
 
 const pollIntervalMs = 1_000;
@@ -35,11 +35,11 @@ export function useChildren(path: string, withStat: boolean, generation: number)
   const last = useRef<{ readonly signal: AbortSignal; readonly stamp: string; readonly isFrozen: boolean } | null>(null);
   const poll = async (signal: AbortSignal): Promise<void> => {
     const known = last.current?.signal === signal ? last.current : null;
-    const { stat = {} } = await callInOrder<Znode>('Exists', { path }, signal);
-    const stamp = `${stat.pzxid ?? 0} ${stat.numChildren ?? 0}`;
+    const { stat } = await callInOrder('Exists', { path }, signal);
+    const stamp = `${stat?.pzxid ?? 0} ${stat?.numChildren ?? 0}`;
     if (known !== null && (known.isFrozen || (!withStat && known.stamp === stamp))) return;
     const listing = await list(path, withStat, signal, (done) => {
-      if (known === null) setState((before) => ({ ...before, progress: { done, total: stat.numChildren ?? 0 } }));
+      if (known === null) setState((before) => ({ ...before, progress: { done, total: stat?.numChildren ?? 0 } }));
     });
     last.current = { signal, stamp, isFrozen: listing.frozenAtMs !== null };
     setState({ listing, progress: null, error: null });
@@ -65,10 +65,10 @@ async function list(path: string, withStat: boolean, signal: AbortSignal, onProg
   let pageToken = '';
   do {
     const request = { path, withStat, pageSize: withStat ? statsPerPage : namesPerPage, pageToken };
-    const page = await callInOrder<ChildrenPage>('GetChildren', request, signal);
+    const page = await callInOrder('GetChildren', request, signal);
     signal.throwIfAborted();
-    for (const child of [...(page.entries ?? []), ...(page.children ?? []).map((name) => ({ name }))]) found.set(child.name, child);
-    pageToken = page.nextPageToken ?? '';
+    for (const child of [...page.entries, ...page.children.map((name) => ({ name }))]) found.set(child.name, child);
+    pageToken = page.nextPageToken;
     if (pageToken !== '') onProgress(found.size);
   } while (pageToken !== '' && found.size < listedChildrenMax);
   return {
@@ -80,14 +80,14 @@ async function list(path: string, withStat: boolean, signal: AbortSignal, onProg
 }
 
 /** Polls the stats of a few children, by name. The value is null for a child that the caller may not read. */
-export function useChildStats(path: string, names: readonly string[]): ReadonlyMap<string, Stat | null> {
-  const [stats, setStats] = useState<ReadonlyMap<string, Stat | null>>(new Map());
+export function useChildStats(path: string, names: readonly string[]): ReadonlyMap<string, Json.Stat | null> {
+  const [stats, setStats] = useState<ReadonlyMap<string, Json.Stat | null>>(new Map());
   const poll = async (signal: AbortSignal): Promise<void> => {
     const results = await readStats(
       names.map((name) => childOf(path, name)),
       signal,
     );
-    const entries = names.flatMap((name, index): [string, Stat | null][] => {
+    const entries = names.flatMap((name, index): [string, Json.Stat | null][] => {
       const result = results[index] ?? 'missing';
       return result === 'missing' ? [] : [[name, result === 'unreadable' ? null : result]];
     });

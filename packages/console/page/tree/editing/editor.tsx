@@ -1,3 +1,4 @@
+import type { Json } from '@grove/wire';
 import { useEffect, useState } from 'preact/hooks';
 import { CallError } from '../../calls';
 import { Ago, ErrorNote } from '../../components';
@@ -7,18 +8,12 @@ import { DataView } from '../data-view';
 import { callInOrder } from '../in-order';
 import { nameOf } from '../paths';
 import { Form, useForm } from '../unsaved';
-import type { Znode } from '../znode';
 import { bytesOf, draftOf, isUnedited, type Draft } from './draft';
 import { DraftForm } from './draft-form';
 
-interface SaveResponse {
-  readonly results: readonly [check: unknown, { readonly setData: Znode }];
-  readonly zxid?: string;
-}
-
 interface Edited extends Draft {
   /** The state that saving replaces. */
-  readonly base: Znode;
+  readonly base: Json.GetDataResponse;
   /** True if the user has moved the znode, which recreates it. */
   readonly isMoved?: boolean;
   /** Who wrote `base`, unless the draft was made from it: another client, if editing continued after a conflict, or this editor. */
@@ -30,7 +25,7 @@ export const editForm = new Form<Edited>('Edit', 'Data', { isMoved: true });
 interface Props {
   readonly path: string;
   /** The znode's latest state, which can change during editing. */
-  readonly current: Znode;
+  readonly current: Json.GetDataResponse;
   readonly onClose: () => void;
 }
 
@@ -43,26 +38,27 @@ export function Editor(props: Props) {
   const [initial, setInitial] = useState(() => editForm.get(path));
   useEffect(() => {
     if (initial !== undefined) return;
-    void draftOf(fromBase64(dataOf(current))).then((draft) => setInitial({ ...draft, base: current, baseWriter: null }));
+    void draftOf(fromBase64(current.data)).then((draft) => setInitial({ ...draft, base: current, baseWriter: null }));
   }, []);
   return initial === undefined ? null : <DraftEditor {...props} initial={initial} />;
 }
 
 function DraftEditor({ path, current, onClose, initial }: Props & { readonly initial: Edited }) {
   const [edited, change] = useForm(editForm, path, initial);
-  const [other, setOther] = useState<Znode | null>(null);
+  const [other, setOther] = useState<Json.GetDataResponse | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [isSaving, setSaving] = useState(false);
   const [hasLaterInput, setLaterInput] = useState(false);
 
-  const isRecreated = (znode: Znode, base: Znode): boolean => edited.isMoved !== true && znode.stat?.czxid !== base.stat?.czxid;
+  const isRecreated = (znode: Json.GetDataResponse, base: Json.GetDataResponse): boolean =>
+    edited.isMoved !== true && znode.stat?.czxid !== base.stat?.czxid;
   const close = (): void => {
     editForm.discard(path);
     onClose();
   };
 
   /** Closes the editor, unless the user has typed during the save. That text remains as an edit of the saved data. */
-  const saved = (znode: Znode): void => {
+  const saved = (znode: Json.GetDataResponse): void => {
     const latest = editForm.get(path) ?? edited;
     if (latest.text === edited.text && latest.savesOneLine === edited.savesOneLine) return close();
     setOther(null);
@@ -70,7 +66,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
     change({ base: znode, baseWriter: 'self' });
   };
 
-  const save = async (base: Znode): Promise<void> => {
+  const save = async (base: Json.GetDataResponse): Promise<void> => {
     setSaving(true);
     setLaterInput(false);
     setError(null);
@@ -79,20 +75,20 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
       if (bytes === null) throw new Error('Invalid hex data. Use two hex digits per byte.');
       const data = toBase64(bytes);
       const newest = await readNewest(path);
-      if (dataOf(newest) !== dataOf(base) || isRecreated(newest, base)) {
+      if (newest.data !== base.data || isRecreated(newest, base)) {
         // If the znode already holds the data being saved, there is no conflict. This happens if an earlier save attempt was applied.
-        if (dataOf(newest) === data) saved(newest);
+        if (newest.data === data) saved(newest);
         else setOther(newest);
         setSaving(false);
         return;
       }
       // Preserve the difference between null data and empty data.
-      const noData = bytes.length === 0 && newest.noData === true;
+      const noData = bytes.length === 0 && newest.noData;
       // The version alone is not enough, because it restarts at 0 if the znode is deleted and recreated.
       const { version = 0, czxid = '0' } = newest.stat ?? {};
-      const parts = [{ check: { path, expectedCzxid: czxid } }, { setData: { path, data, version, ...(noData && { noData }) } }];
-      const { results } = await callInOrder<SaveResponse>('Multi', { parts });
-      saved({ ...results[1].setData, data });
+      const parts = [{ check: { path, expectedCzxid: czxid } }, { setData: { path, data, version, noData } }];
+      const { results } = await callInOrder('Multi', { parts });
+      saved({ ...newest, ...results[1]?.setData, data, noData });
     } catch (failure) {
       if (failure instanceof CallError && failure.reason === 'BADVERSION') {
         setOther(await readNewest(path).catch((error: unknown) => (setError(error), null)));
@@ -144,7 +140,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
   }
 
   const { base, baseWriter } = edited;
-  const isLate = !isSaving && Number(current.stat?.mzxid) > Number(base.stat?.mzxid) && dataOf(current) !== dataOf(base);
+  const isLate = !isSaving && Number(current.stat?.mzxid) > Number(base.stat?.mzxid) && current.data !== base.data;
   return (
     <DraftForm
       name={nameOf(path)}
@@ -166,7 +162,7 @@ function DraftEditor({ path, current, onClose, initial }: Props & { readonly ini
   );
 }
 
-function TheirVersion({ znode }: { readonly znode: Znode }) {
+function TheirVersion({ znode }: { readonly znode: Json.GetDataResponse }) {
   return (
     <section aria-label="Their version">
       <h3>Theirs (version {znode.stat?.version ?? 0})</h3>
@@ -175,11 +171,7 @@ function TheirVersion({ znode }: { readonly znode: Znode }) {
   );
 }
 
-function dataOf({ data = '' }: Znode): string {
-  return data;
-}
-
 /** Reads the znode with linearizable consistency. */
-function readNewest(path: string): Promise<Znode> {
-  return callInOrder<Znode>('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
+function readNewest(path: string): Promise<Json.GetDataResponse> {
+  return callInOrder('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
 }

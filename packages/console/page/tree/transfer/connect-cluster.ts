@@ -1,8 +1,8 @@
 import { Cluster, ErrorCode, type Answer, type Limits, type Request } from '@grove/subtree';
-import type { Acl, OperationResult, PastZnode } from '@grove/wire';
+import type { Acl, Json, OperationResult, PastZnode } from '@grove/wire';
 import { call, CallError } from '../../calls';
 import { readHistory } from '../../history/history-calls';
-import { fromBase64, toBase64 } from '../bytes';
+import { fromJson, toJson } from '../../json-mapping';
 import { callInOrder } from '../in-order';
 
 /** The browser's six connections to the console also serve the tree's watch and the polls. */
@@ -12,29 +12,12 @@ const throttledMsMax = 30_000;
 const multiPartsMax = 1_000;
 const frameBytesMax = 256_000;
 
-/** The fields of a Stat that JSON has as strings or may omit. */
-const statNumbers = [
-  'czxid',
-  'mzxid',
-  'pzxid',
-  'ctimeMs',
-  'mtimeMs',
-  'version',
-  'cversion',
-  'aversion',
-  'ownerSessionId',
-  'ttlMs',
-  'dataLength',
-  'numChildren',
-];
 /** Errors that concern a request's znodes. Any other CallError passes through, with its explanation. */
 const answeredErrors = ['NONODE', 'NODEEXISTS', 'BADVERSION', 'NOTEMPTY', 'NOCHILDRENFOREPHEMERALS', 'NOAUTH', 'THROTTLEDOP'] as const;
 
-type Json = Readonly<Record<string, unknown>>;
-
 /** Returns the limits for the page's writes. */
 export async function readLimits(signal: AbortSignal): Promise<Limits> {
-  const info = await call<Limits>('GetServerInfo', {}, { signal });
+  const info = await call('GetServerInfo', {}, { signal });
   return {
     ...info,
     maxMultiParts: Math.min(info.maxMultiParts, multiPartsMax),
@@ -50,9 +33,9 @@ export async function connectCluster(signal: AbortSignal, aclCache = new Map<str
     const isWrite = ['multi', 'put', 'setAcl', 'advanceSequence'].includes(type);
     const answer = { code: ErrorCode.OK, zxid: 0, message: '', retryAfterMs: 0, result: null };
     try {
-      const method = type.replace(/./, (letter) => letter.toUpperCase());
-      const response = await callInOrder<Json & { readonly zxid?: string }>(method, toJson(fields), isWrite ? undefined : signal);
-      return { ...answer, zxid: Number(response.zxid ?? 0), result: isWrite ? null : resultOf(type, response) };
+      const method = type.replace(/./, (letter) => letter.toUpperCase()) as Capitalize<typeof type>;
+      const response = await callInOrder(method, toJson(fields), isWrite ? undefined : signal);
+      return { ...answer, zxid: Number(response.zxid), result: isWrite ? null : resultOf(type, response) };
     } catch (error) {
       const name = answeredErrors.find((each) => error instanceof CallError && error.reason === each);
       if (name === undefined) throw error;
@@ -60,62 +43,21 @@ export async function connectCluster(signal: AbortSignal, aclCache = new Map<str
     }
   };
   const readAt = async (path: string, zxid: number): Promise<PastZnode[]> => {
-    const znodes: Json[] = [];
-    await readHistory<{ readonly znodes?: Json[] }>('ReadAt', { path, at: { zxid: String(zxid) }, depth: -1 }, signal, (response) => {
-      znodes.push(...(response.znodes ?? []));
+    const znodes: PastZnode[] = [];
+    await readHistory('ReadAt', { path, at: { zxid }, depth: -1 }, signal, (response) => {
+      znodes.push(...(fromJson(response.znodes) as PastZnode[]));
       return 'more';
     });
-    return znodes.map((znode) => ({ path: znode['path'], ...contentOf(znode), acl: aclOf(znode) }) as PastZnode);
+    return znodes;
   };
   const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
   return new Cluster({ limits, concurrency: requestsAtOnce, throttledMsMax, aclCache, execute, readAt, sleep });
 }
 
-function toJson(fields: object): Json {
-  const convert = ([name, value]: [string, unknown]): [string, unknown] => {
-    if (value instanceof Uint8Array) return [name, toBase64(value)];
-    if (name === 'kind') return [name, `NODE_KIND_${(value as string).toUpperCase()}`];
-    if (name === 'acl') return [name, (value as Acl[]).map((entry) => ({ ...entry, noRights: entry.rights === 0 }))];
-    if (name === 'parts') return [name, (value as { type: string }[]).map(({ type, ...part }) => ({ [type]: toJson(part) }))];
-    return [name, value];
-  };
-  return Object.fromEntries(
-    Object.entries(fields)
-      .filter(([, value]) => value !== null)
-      .map(convert),
-  );
-}
-
-function resultOf(type: string, response: Json): OperationResult {
-  const listOf = (name: string): Json[] => (response[name] ?? []) as Json[];
-  const token = (response['nextPageToken'] ?? '') as string;
-  const result = {
-    type,
-    ...contentOf(response),
-    entries: listOf('entries').map((entry) => ({ name: entry['name'], ...contentOf(entry) })),
-    acl: aclOf(response),
-    identities: listOf('identities').map(identityOf),
-    results: listOf('results').map(({ code = '', exists = null }) => ({
-      code: exists !== null ? ErrorCode.OK : (ErrorCode as Json)[(code as string).replace('ERROR_CODE_', '')],
-      result: exists === null ? null : resultOf('exists', exists as Json),
-    })),
-    ...(token !== '' && { nextPageToken: fromBase64(token) }),
-  };
-  return result as unknown as OperationResult;
-}
-
-function identityOf(value: unknown): Acl['identity'] {
-  return { scheme: '', id: '', ...(value as Json) };
-}
-
-function aclOf({ acl = [] }: Json): readonly Acl[] {
-  return (acl as Partial<Acl>[]).map(({ rights = 0, identity }) => ({ rights, identity: identityOf(identity) }));
-}
-
-function contentOf({ data = '', noData = false, stat = null }: Json): Json {
-  const content = { data: fromBase64(data as string), noData };
-  if (stat === null) return { ...content, stat };
-  const { kind: name = 'NODE_KIND_PERSISTENT', ...numbers } = stat as Json;
-  const kind = ['persistent', 'ephemeral', 'container', 'ttl'].find((each) => `NODE_KIND_${each.toUpperCase()}` === name) ?? 'unknown';
-  return { ...content, stat: { kind, ...Object.fromEntries(statNumbers.map((field) => [field, Number(numbers[field] ?? 0)])) } };
+function resultOf(type: string, response: object): OperationResult {
+  const results = (response as Partial<Json.MultiReadResponse>).results?.map(({ code, exists }) => ({
+    code,
+    result: exists === undefined ? null : { type: 'exists', stat: exists.stat ?? null },
+  }));
+  return { type, stat: null, ...(fromJson({ ...response, results }) as object) } as OperationResult;
 }

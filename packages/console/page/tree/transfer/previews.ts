@@ -98,13 +98,8 @@ export async function readSubtree(cluster: Cluster, source: Source, task: Task):
   return { znodes, omissions: [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...(isRestricted ? [hidden] : [])] };
 }
 
-interface QuotaList {
-  readonly quotas?: readonly { readonly path: string }[];
-  readonly zxid?: string;
-}
-
 async function quotaPathsIn(root: string, { signal }: Task): Promise<readonly string[]> {
   // Listing quotas needs a permission that copying does not.
-  const { quotas = [] } = await callInOrder<QuotaList>('ListQuotas', { path: root }, signal).catch((): QuotaList => ({}));
+  const { quotas } = await callInOrder('ListQuotas', { path: root }, signal).catch(() => ({ quotas: [] }));
   return quotas.map(({ path }) => path).filter((path) => isWithin(path, root));
 }
