@@ -1,5 +1,4 @@
 import type { EngineOptions, EngineStatus } from '@grove/engine';
-import { shortenCheckpoints } from './checkpoints';
 import { ClusterStatus } from './cluster-status';
 import { DurableLog, type LogListener } from './environment/durable-log';
 import { engineOptionsOf } from './environment/engine-options';
@@ -170,7 +169,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     private readonly plan: SimulationPlan,
     traced: boolean,
   ) {
-    shortenCheckpoints();
     const random = new SeededRandom(plan.seed);
     this.trace = new Trace(traced, () => this.queue.nowMs);
     this.preference = new PreferenceBackoff(this.report, plan.limits.preferenceWaitMs);

@@ -172,7 +172,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     ),
     digestDifferencesTotal: counter(
       'grove_digest_differences_total',
-      "Number of checkpoints at which a peer's state digest differed from this replica's. Any value above 0 means that replicas diverged.",
+      "Number of times that a peer's state digest differed from this replica's. Any value above 0 means that replicas diverged.",
     ),
 
     framesReceivedTotal: counter('grove_frames_received_total', 'Number of frames received on Session RPC streams.'),

@@ -41,7 +41,7 @@ import { Compaction } from './state/compaction';
 import { estimateMemory } from './state/memory-usage';
 import { REQUEST_ID_BYTES, SMALL_RESPONSE_BYTES_MAX, STORED_APART, type OperationHash, type RequestIdView } from './state/request-ids';
 import type { Session } from './state/session-table';
-import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';
+import { CONFIG_ROW, TreeState } from './state/tree-state';
 import { ALL_STORED_ANSWER_BYTES_MAX, STORED_ANSWER_BYTES_MAX } from './tree-limits';
 import type {
   CacheLimits,
@@ -238,7 +238,6 @@ export class Tree {
       this.applyEntry(zxid, timeMs, entry, outcome);
       this.state.quotas.flushStats();
     }
-    this.state.checkpoint();
   }
 
   /**
@@ -274,7 +273,6 @@ export class Tree {
   /** Applies a Raft no-op or the last index of a skipped range, which only advances the zxid. */
   applyNoop(zxid: number): void {
     this.advanceZxid(zxid);
-    this.state.checkpoint();
   }
 
   /**
@@ -289,7 +287,6 @@ export class Tree {
       this.commands.begin(zxid, this.state.timeMs);
       this.commands.creation.createClosedPolicy();
     }
-    this.state.checkpoint();
   }
 
   /** Applies a cluster configuration by storing it as the data of /zookeeper/config. */
@@ -297,7 +294,6 @@ export class Tree {
     this.advanceZxid(zxid);
     this.commands.begin(zxid, this.advanceTime(timeMs));
     this.commands.replaceData(CONFIG_ROW, text, 0, text.length);
-    this.state.checkpoint();
   }
 
   /**
@@ -319,7 +315,6 @@ export class Tree {
     addRevocations(this.access.policyZnode, this.commands, revoked);
     beginNewCluster(this.state, this.sessionEntries, skip, knownCounters);
     this.state.quotas.flushStats();
-    this.state.checkpoint();
   }
 
   /**
@@ -448,11 +443,6 @@ export class Tree {
    */
   recomputeDigest(): string {
     return recomputeDigest(this.state);
-  }
-
-  /** Returns the last 64 state checksums, oldest first. A checksum is recorded at each applied zxid that is divisible by 1,024. */
-  checkpoints(): readonly Checkpoint[] {
-    return this.state.checkpoints;
   }
 
   session(id: number): SessionView | undefined {

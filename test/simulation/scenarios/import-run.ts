@@ -1,7 +1,6 @@
 import type { EngineStatus } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
 import { EntryKind, ErrorCode, visitBlockBody, type ImportBatch } from '@grove/wire';
-import { shortenCheckpoints } from '../checkpoints';
 import { DurableLog, bodyOfBlock, type DurableBlock, type LogListener } from '../environment/durable-log';
 import { durableCopyOf, internalsOf } from '../environment/engine-internals';
 import { engineOptionsOf } from '../environment/engine-options';
@@ -84,7 +83,6 @@ export class ImportRun implements ReplicaListener, LogListener {
 
   constructor(seed: number, isTraced = false) {
     this.trace = new Trace(isTraced, () => this.queue.nowMs);
-    shortenCheckpoints();
     this.random = new SeededRandom(seed, 12);
     const snapshotEveryEntries = this.random.pick([5, 20, 1_000_000]);
     this.plan = { ...planOf(seed), smallBounds: false, snapshotEveryEntries, logKeepEntries: this.random.below(10) };

@@ -1,5 +1,4 @@
 import { SeededRandom } from '@grove/test-kit';
-import { shortenCheckpoints } from '../checkpoints';
 import { internalsOf } from '../environment/engine-internals';
 import { EventQueue, Phase } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
@@ -31,7 +30,6 @@ export interface TimelinessResult extends Readonly<CrowdCounts> {
 /** Runs a seed's timeliness scenario: one impairment of a new cluster, with clients that start at the impaired replica. */
 export function runTimeliness(seed: number, isTraced = false): TimelinessResult {
   // The patch outlasts a main run, so a scenario that runs alone needs it too.
-  shortenCheckpoints();
   const run = new TimelinessRun(timelinessPlanOf(seed), new SeededRandom(seed, 31), isTraced);
   const counts = countCrowdPaths(() => run.run());
   return { ...counts, violation: run.violation, clientsRescued: run.clientsRescued, trace: run.trace.lines };

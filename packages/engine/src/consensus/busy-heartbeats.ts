@@ -49,9 +49,8 @@ export class BusyHeartbeats {
       if (!isCurrent) this.last.delete(to);
       else if (nowMs - last.sentMs > options.heartbeatIntervalMs) {
         last.sentMs = nowMs;
-        const digests = { newest: null, agreed: null, samples: digestSampler.samples() };
         if (!this.context.consensus.stopped)
-          transport.send(to, 'control', encodeRaftMessage(beat, digests, Math.floor(clock.wallMs())).bytes);
+          transport.send(to, 'control', encodeRaftMessage(beat, digestSampler.samples(), Math.floor(clock.wallMs())).bytes);
       }
     }
   }

@@ -216,7 +216,7 @@ export class Consensus {
     const progress = beats ? this.progressFor(to, message) : undefined;
     const { channel, bytes } = encodeRaftMessage(
       message,
-      beats ? this.context.digestSampler.reportFor(to) : undefined,
+      beats ? this.context.digestSampler.samplesFor(to) : undefined,
       wallMs,
       provenance,
       progress,

@@ -5,40 +5,19 @@ import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeContro
 import type { AppendMessage, ControlMessage, DigestSamples, PeerProgress, SnapshotMessage } from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
-/** The digest (checksum) of the replicated state at a zxid. */
-export interface DigestCheckpoint {
-  readonly zxid: number;
-  readonly digest: string;
-}
-
 export interface EncodedPeerMessage {
   readonly channel: PeerChannel;
   readonly bytes: Uint8Array;
 }
 
-/**
- * State digests (checksums) that are piggybacked on heartbeats: the sender's newest digest and, from a leader, the newest digest that a
- * quorum agrees on.
- */
-export interface DigestReport {
-  readonly newest: DigestCheckpoint | null;
-  readonly agreed: DigestCheckpoint | null;
-  /** Absent if the sender runs a version that compares only checkpoints. */
-  readonly samples?: DigestSamples | undefined;
-}
-
-const NO_DIGESTS: DigestReport = { newest: null, agreed: null };
-
 /** Encodes a Raft message. Heartbeats carry state checksums (P11). Replies to votes and heartbeats carry the sender's wall-clock time. */
 export function encodeRaftMessage(
   message: Message,
-  { newest, agreed, samples }: DigestReport = NO_DIGESTS,
+  samples?: DigestSamples,
   wallMs = 0,
   provenance = UNCONFIRMED,
   progress?: PeerProgress,
 ): EncodedPeerMessage {
-  const digestZxid = newest?.zxid ?? 0;
-  const digest = newest?.digest ?? '';
   switch (message.type) {
     case 'voteReply':
       return { channel: 'control', bytes: encodeControl({ ...message, wallMs }) };
@@ -58,10 +37,6 @@ export function encodeRaftMessage(
           term: message.term,
           commitIndex: message.commitIndex,
           round: message.round,
-          digestZxid,
-          digest,
-          agreedZxid: agreed?.zxid ?? 0,
-          agreedDigest: agreed?.digest ?? '',
           samples,
           progress,
         }),
@@ -69,16 +44,7 @@ export function encodeRaftMessage(
     case 'heartbeatReply':
       return {
         channel: 'control',
-        bytes: encodeControl({
-          type: 'heartbeatReply',
-          term: message.term,
-          round: message.round,
-          digestZxid,
-          digest,
-          wallMs,
-          samples,
-          progress,
-        }),
+        bytes: encodeControl({ type: 'heartbeatReply', term: message.term, round: message.round, wallMs, samples, progress }),
       };
     case 'append':
       return {
@@ -132,7 +98,7 @@ export type DecodedControl =
   | {
       readonly kind: 'raft';
       readonly message: Message;
-      readonly digests: DigestReport;
+      readonly samples?: DigestSamples | undefined;
       readonly wallMs?: number | undefined;
       readonly progress?: PeerProgress | undefined;
     }
@@ -144,40 +110,32 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
   switch (message.type) {
     case 'voteReply': {
       const { wallMs, ...reply } = message;
-      return { kind: 'raft', message: reply, digests: NO_DIGESTS, wallMs };
+      return { kind: 'raft', message: reply, wallMs };
     }
     case 'vote':
     case 'readIndex':
     case 'readIndexReply':
     case 'durable':
     case 'timeoutNow':
-      return { kind: 'raft', message, digests: NO_DIGESTS };
+      return { kind: 'raft', message };
     case 'heartbeat':
       return {
         kind: 'raft',
         message: { type: 'heartbeat', term: message.term, commitIndex: message.commitIndex, round: message.round },
-        digests: {
-          newest: checkpointOf(message.digestZxid, message.digest),
-          agreed: checkpointOf(message.agreedZxid, message.agreedDigest),
-          samples: message.samples,
-        },
+        samples: message.samples,
         progress: message.progress,
       };
     case 'heartbeatReply':
       return {
         kind: 'raft',
         message: { type: 'heartbeatReply', term: message.term, round: message.round, durableIndex: message.progress?.durableIndex ?? 0 },
-        digests: { newest: checkpointOf(message.digestZxid, message.digest), agreed: null, samples: message.samples },
+        samples: message.samples,
         wallMs: message.wallMs,
         progress: message.progress,
       };
     default:
       return { kind: 'other', message };
   }
-}
-
-function checkpointOf(zxid: number, digest: string): DigestCheckpoint | null {
-  return digest === '' ? null : { zxid, digest };
 }
 
 export type DecodedAppend =

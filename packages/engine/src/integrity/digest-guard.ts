@@ -1,8 +1,13 @@
 import type { ReplicaId } from '@grove/raft';
-import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
 import type { Context } from '../context';
 import { BlockDigests } from './block-digests';
 import { Witnesses } from './witnesses';
+
+/** The digest (checksum) of the replicated state at a zxid. */
+export interface StateDigest {
+  readonly zxid: number;
+  readonly digest: string;
+}
 
 /** Number of digests kept per peer. */
 const VOTES_MAX = 128;
@@ -12,27 +17,20 @@ const REPORT_DISTANCE = 1024;
 /**
  * Compares the replicas' state digests (checksums) at equal zxids (P11). A mismatch means that two replicas applied the same log with
  * different results, because of a bug or memory corruption. A replica whose digest differs from that of a majority has diverged, even if it
- * is the leader. Without a majority, a mismatch is only reported.
- *
- * All versions compare checkpoints, which the tree records at fixed zxids: the leader collects them, and announces in its heartbeats the
- * newest one that a majority shares. `DigestSampler` adds comparisons at other zxids.
+ * is the leader. Without a majority, a mismatch is only reported. `DigestSampler` chooses the zxids.
  */
 export class DigestGuard {
   readonly witnesses = new Witnesses();
   /** The newest digest of this replica that a majority has confirmed. */
-  matched: DigestCheckpoint | null = null;
+  matched: StateDigest | null = null;
   /** The number of reports that differed from this replica's digest. It grows with every heartbeat while a peer disagrees. */
   mismatches = 0;
   private blocks = new BlockDigests();
   /** The digests that each peer has reported, oldest first. */
-  private readonly votes = new Map<ReplicaId, DigestCheckpoint[]>();
+  private readonly votes = new Map<ReplicaId, StateDigest[]>();
   private readonly reportedZxids = new Map<ReplicaId, number>();
-  /** The newest checkpoint that a majority shares. */
-  private agreed: DigestCheckpoint | null = null;
   /** The newest zxid at which this replica's digest differed from a peer's. */
   private differedZxid = -1;
-  /** The zxid of this replica's newest checkpoint at the time of the last comparison. */
-  private comparedZxid = 0;
   /** Earlier digests are not this process's own results: they came with its snapshot, or from an unconfirmed copy of a peer's state. */
   private firstOwnZxid = 0;
   /** The zxid of the newest unconfirmed snapshot that this process has stored. Its recipients name the same source as this replica. */
@@ -86,26 +84,9 @@ export class DigestGuard {
     if (this.blocks.at(zxid) !== recorded) this.votes.clear();
   }
 
-  /**
-   * Returns the checkpoints to send with the next heartbeat. Also compares any peer checkpoints that could not be compared earlier because
-   * this replica had not yet reached their zxid.
-   */
-  report(): DigestReport {
-    const last = this.context.tree.checkpoints().at(-1);
-    const newest = last !== undefined && last.zxid >= this.firstOwnZxid ? last : null;
-    if (newest !== null && newest.zxid > this.comparedZxid) {
-      this.comparedZxid = newest.zxid;
-      if (this.agreed !== null) this.compare(this.agreed);
-      for (const checkpoint of this.context.tree.checkpoints()) this.count(checkpoint);
-    }
-    return { newest, agreed: this.agreed };
-  }
-
   /** Discards the collected digests after a leader change. */
   forget(): void {
     this.votes.clear();
-    this.agreed = null;
-    this.comparedZxid = 0;
   }
 
   /** Discards the digests of a peer whose process may have exited, and its state with it. A running peer repeats its newest digests. */
@@ -119,15 +100,8 @@ export class DigestGuard {
     this.witnesses.setSource(peer, source);
   }
 
-  onReport(peer: ReplicaId, { newest, agreed }: DigestReport): void {
-    if (agreed !== null) this.compare(agreed);
-    if (newest === null || !this.addVote(peer, newest)) return;
-    this.noteMismatch(peer, newest);
-    this.count(newest);
-  }
-
   /** Records a peer's digest, which replaces its earlier one at that zxid. Returns false if it was already known. */
-  addVote(peer: ReplicaId, vote: DigestCheckpoint): boolean {
+  addVote(peer: ReplicaId, vote: StateDigest): boolean {
     if (this.hasVoted(peer, vote)) return false;
     const votes = this.votes.get(peer)?.filter(({ zxid }) => zxid !== vote.zxid) ?? [];
     votes.push(vote);
@@ -136,7 +110,7 @@ export class DigestGuard {
     return true;
   }
 
-  noteMismatch(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): void {
+  noteMismatch(peer: ReplicaId, { zxid, digest }: StateDigest): void {
     const localDigest = this.digestAt(zxid);
     if (localDigest === undefined || localDigest === digest) return;
     this.mismatches += 1;
@@ -153,7 +127,7 @@ export class DigestGuard {
     host.observe.digestDiffered();
   }
 
-  hasMajority(vote: DigestCheckpoint): boolean {
+  hasMajority(vote: StateDigest): boolean {
     // A member that has no data directory yet has no state.
     const members = this.context.raft.config.members.filter(({ voter, incarnation }) => voter || incarnation !== '').map(({ id }) => id);
     const agreeing = members.filter((member) =>
@@ -165,7 +139,7 @@ export class DigestGuard {
   }
 
   /** Compares this replica's digest with one that a majority shares. */
-  compare(agreed: DigestCheckpoint): void {
+  compare(agreed: StateDigest): void {
     const localDigest = this.digestAt(agreed.zxid);
     if (localDigest === undefined) return;
     if (localDigest !== agreed.digest) {
@@ -176,11 +150,9 @@ export class DigestGuard {
     }
   }
 
-  /** Returns this replica's digest at a recent checkpoint or block end. */
+  /** Returns this replica's digest at a recent block end. */
   digestAt(zxid: number): string | undefined {
-    if (zxid < this.firstOwnZxid) return undefined;
-    const checkpoints = this.context.tree.checkpoints();
-    return this.blocks.at(zxid) ?? checkpoints.find((checkpoint) => checkpoint.zxid === zxid)?.digest;
+    return zxid < this.firstOwnZxid ? undefined : this.blocks.at(zxid);
   }
 
   /** Returns the number of changes that this replica had recorded at a recent block end. */
@@ -200,14 +172,7 @@ export class DigestGuard {
     }
   }
 
-  private hasVoted(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): boolean {
+  private hasVoted(peer: ReplicaId, { zxid, digest }: StateDigest): boolean {
     return this.votes.get(peer)?.some((vote) => vote.zxid === zxid && vote.digest === digest) === true;
-  }
-
-  /** Records a checkpoint as agreed if a majority has it. */
-  private count(checkpoint: DigestCheckpoint): void {
-    if (checkpoint.zxid <= (this.agreed?.zxid ?? 0) || !this.hasMajority(checkpoint)) return;
-    this.agreed = checkpoint;
-    this.compare(checkpoint);
   }
 }

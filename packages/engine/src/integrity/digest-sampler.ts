@@ -1,19 +1,20 @@
 import type { ReplicaId } from '@grove/raft';
 import type { DigestSamples } from '@grove/wire';
-import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
 import type { Context } from '../context';
+import type { StateDigest } from './digest-guard';
 
 /** The leader samples its newest state this often. It also waits this long for a majority before it moves on to another zxid. */
 const SAMPLE_INTERVAL_MS = 500;
 
 /**
- * Compares digests between checkpoints, which an idle cluster takes hours to reach. The leader's heartbeats name one zxid at a time: its
- * newest, or that of a snapshot that waits for confirmation. The followers reply with their digests at that zxid, and the leader announces
- * the digest of a majority.
+ * Exchanges state digests. The leader's heartbeats name one zxid at a time: its newest, or that of a snapshot that waits for confirmation.
+ * The followers reply with their digests at that zxid, and the leader announces the digest of a majority.
  */
 export class DigestSampler {
   /** The digest that a majority last shared at a sampled zxid. */
-  agreed: DigestCheckpoint | null = null;
+  agreed: StateDigest | null = null;
+  /** A majority's digest that is kept until this replica reaches its zxid. A replica that keeps lagging never reaches the newest one. */
+  private awaited: StateDigest | null = null;
   /** The zxid of this replica's snapshot that waits for confirmation, or 0. */
   wantedZxid = 0;
   /** The zxid being sampled, and the last sampled zxid that this replica has reached. */
@@ -47,27 +48,17 @@ export class DigestSampler {
   }
 
   /** Returns the digests for a heartbeat or its reply, unless the peer has been sent them since they last changed or were polled. */
-  reportFor(peer: ReplicaId): DigestReport | undefined {
+  samplesFor(peer: ReplicaId): DigestSamples | undefined {
     if (this.informed.has(peer)) return undefined;
     this.informed.add(peer);
-    return { ...this.context.digestGuard.report(), samples: this.samples() };
-  }
-
-  /** Handles the digests in a heartbeat or in its reply. */
-  onReport(peer: ReplicaId, report: DigestReport): void {
-    const { digestGuard } = this.context;
-    const { samples } = report;
-    if (samples !== undefined) {
-      digestGuard.setPeerSource(peer, samples.source);
-      this.onSamples(peer, samples);
-    }
-    digestGuard.onReport(peer, report);
+    return this.samples();
   }
 
   onLeaderChanged(): void {
     this.context.digestGuard.forget();
     this.queue.clear();
     this.agreed = null;
+    this.awaited = null;
     this.requestedZxid = -1;
     this.requestedAtMs = -Infinity;
     this.newestRequestedAtMs = -Infinity;
@@ -79,10 +70,13 @@ export class DigestSampler {
     this.context.digestGuard.refresh();
     if (this.isLeader) this.requestSample();
     this.answer();
-    if (this.agreed !== null) this.context.digestGuard.compare(this.agreed);
+    for (const agreed of [this.awaited, this.agreed]) if (agreed !== null) this.context.digestGuard.compare(agreed);
+    if ((this.awaited?.zxid ?? -1) <= this.context.digestGuard.newestBlockEnd) this.awaited = this.agreed;
   }
 
-  private onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, wantedZxid }: DigestSamples): void {
+  /** Handles the digests in a heartbeat or in its reply. */
+  onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, wantedZxid, source }: DigestSamples): void {
+    this.context.digestGuard.setPeerSource(peer, source);
     if (peer === this.context.leader.id) {
       if (digest !== '') this.requestedZxid = zxid;
       if (agreedDigest !== '') this.agree({ zxid: agreedZxid, digest: agreedDigest });
@@ -132,12 +126,12 @@ export class DigestSampler {
   }
 
   /** A late vote for an earlier sample does not replace the announcement of a later one. */
-  private count(vote: DigestCheckpoint): void {
+  private count(vote: StateDigest): void {
     const isCurrent = vote.zxid === this.requestedZxid || vote.zxid > (this.agreed?.zxid ?? -1);
     if (isCurrent && this.context.digestGuard.hasMajority(vote)) this.agree(vote);
   }
 
-  private agree(agreed: DigestCheckpoint): void {
+  private agree(agreed: StateDigest): void {
     if (this.isLeader) this.informed.clear();
     this.agreed = agreed;
     this.context.digestGuard.compare(agreed);

@@ -1,7 +1,7 @@
 import { CONFIRMED } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
-import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { Context } from '../context';
+import type { StateDigest } from './digest-guard';
 import type { SnapshotApproval } from '../snapshots/snapshots';
 import type { AuditResult } from './state-audit';
 
@@ -15,7 +15,7 @@ const URGENT_WAIT_MS = 2_000;
 /** Heartbeat rounds for a confirmation: to report the zxid to the leader, to collect the digests, and to announce the result. */
 const ROUNDS = 3;
 
-interface Pending extends DigestCheckpoint {
+interface Pending extends StateDigest {
   readonly changeCount: number | undefined;
   /** The earliest time for an audit, and the result of the last one. */
   auditMs: number;
@@ -46,7 +46,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
     return this.pending?.audited === 'running' ? 0 : Math.max(0, this.context.nowMs() - this.waitingSinceMs);
   }
 
-  onBegun({ zxid, digest }: DigestCheckpoint): void {
+  onBegun({ zxid, digest }: StateDigest): void {
     const { digestGuard, digestSampler } = this.context;
     const soundZxid = digestGuard.matched?.zxid ?? -1;
     const pending: Pending = {

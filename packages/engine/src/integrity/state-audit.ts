@@ -1,7 +1,7 @@
 import { LOG_ORIGIN } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { Context } from '../context';
+import type { StateDigest } from './digest-guard';
 import { LogReplay } from '../log/log-replay';
 import { treeOptions } from '../snapshots/tree-options';
 
@@ -11,7 +11,7 @@ const REPLAY_BYTES = 64 * 1024;
 /** An audit is `unreadable` if its snapshot or log is damaged. An `interrupted` audit can be repeated. */
 export type AuditResult = 'correct' | 'unreadable' | 'interrupted';
 
-export interface AuditRequest extends DigestCheckpoint {
+export interface AuditRequest extends StateDigest {
   /** The number of changes up to `zxid`, if it is known. */
   readonly changeCount: number | undefined;
   /** The audit is interrupted once this returns false. */

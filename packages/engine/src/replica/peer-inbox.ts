@@ -1,9 +1,8 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import { encodeAppend } from '@grove/wire';
-import type { ControlMessage } from '@grove/wire';
+import type { ControlMessage, DigestSamples } from '@grove/wire';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '../consensus/peer-codec';
-import type { DigestReport } from '../consensus/peer-codec';
 import type { Context } from '../context';
 import type { GroupVerdict } from '../log/proposer';
 import type { PeerChannel } from '../ports';
@@ -76,9 +75,9 @@ export class PeerInbox {
   }
 
   /** Handles the digests in a heartbeat or in its reply. */
-  private onDigests(peer: ReplicaId, report: DigestReport): void {
-    if (report.samples !== undefined) this.context.historyGuard.samples.set(peer, report.samples);
-    this.context.digestSampler.onReport(peer, report);
+  private onDigests(peer: ReplicaId, samples: DigestSamples): void {
+    this.context.historyGuard.samples.set(peer, samples);
+    this.context.digestSampler.onSamples(peer, samples);
     this.context.confirmation.check();
   }
 
@@ -120,7 +119,7 @@ export class PeerInbox {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.context.voterClocks.record(from, decoded.message, decoded.wallMs);
       // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
-      if (decoded.digests.samples !== undefined && this.isMember(from, incarnation)) this.onDigests(from, decoded.digests);
+      if (decoded.samples !== undefined && this.isMember(from, incarnation)) this.onDigests(from, decoded.samples);
       if (decoded.progress !== undefined && (from === raft.leader || this.isMember(from, incarnation)))
         progress.onReported(from, decoded.progress);
       const { message } = decoded;

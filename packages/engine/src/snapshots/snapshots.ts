@@ -3,7 +3,7 @@ import { CONFIRMED, SnapshotStore, UNCONFIRMED, openChunk } from '@grove/storage
 import type { Attempted, KeyValueStore, Provenance, SnapshotInfo } from '@grove/storage';
 import { SnapshotLoader, UnsupportedSnapshotFormatError, checkSnapshotFormat } from '@grove/tree';
 import type { Tree, TreeOptions } from '@grove/tree';
-import type { DigestCheckpoint } from '../consensus/peer-codec';
+import type { StateDigest } from '../integrity/digest-guard';
 import type { Clock, Host } from '../ports';
 
 export interface LoadedSnapshot {
@@ -20,7 +20,7 @@ export interface SnapshotDefect {
 
 /** Decides when a snapshot that is being taken may be completed. */
 export interface SnapshotApproval {
-  onBegun(state: DigestCheckpoint): void;
+  onBegun(state: StateDigest): void;
   /** Called after all chunks are written. The snapshot does not exist until `complete` is called. */
   onWritten(complete: (provenance: Provenance) => void): void;
   onEnded(): void;
@@ -63,7 +63,7 @@ export class Snapshots {
   /** The last snapshot from the leader that was rejected because of its format. It is remembered so that the error is logged only once. */
   private refused: SnapshotMeta | null = null;
   /** The last snapshot that was deleted in order to be written again. */
-  private rewriting: (DigestCheckpoint & { readonly provenance: Provenance }) | null = null;
+  private rewriting: (StateDigest & { readonly provenance: Provenance }) | null = null;
   /** Callbacks to run when the snapshot in progress completes, is aborted or fails. */
   private readonly onTaken: (() => void)[] = [];
   /** Delays the completion of a snapshot, after which a restart no longer replays the entries before it. */

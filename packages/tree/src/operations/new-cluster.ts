@@ -27,7 +27,6 @@ export function beginNewCluster(
   sessionEntries.takeChanges();
   const { history, store } = state;
   history.clear(state.appliedZxid + 1);
-  state.checkpoints.length = 0;
   const advanced = (counter: number): number => (counter > CREATIONS_MAX ? counter : Math.min(counter + skip, ADVANCED_MAX));
   if (state.featureLevel >= Feature.sequenceFloor) store.sequenceFloor = advanced(store.sequenceFloor);
   const { columns } = store;

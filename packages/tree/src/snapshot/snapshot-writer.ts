@@ -25,8 +25,8 @@ const ROW_BUFFER_BYTES = 64 * 1024;
  * Writes a snapshot of the state at one zxid while the state keeps changing.
  *
  * A cursor visits all sessions, then all znodes. An unvisited item is copied once before it is changed or deleted (copy-on-write). Items
- * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header, the last
- * write applied from each replica, and the checksum checkpoints are small and are encoded immediately.
+ * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header and the
+ * last write applied from each replica are small and are encoded immediately.
  *
  * Every item is verified as it is written, and the hashes of all items must add up to the digest. Otherwise `next` throws, and the
  * snapshot never gets its end record.
@@ -336,12 +336,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       out.varint(epoch);
       out.varint(number);
     });
-    out.varint(state.checkpoints.length);
-    for (const { zxid, digest } of state.checkpoints) {
-      const bytes = utf8Bytes(digest);
-      out.varint(zxid);
-      out.blob(bytes, 0, bytes.length);
-    }
+    // The number of digest checkpoints.
+    out.varint(0);
     if (state.featureLevel >= Feature.clockOffset) state.store.reapable.clockOffsets.write(out);
     if (state.featureLevel >= Feature.zookeeperImport) state.imports.write(out);
     if (state.featureLevel >= Feature.forgottenRequestIds) out.varint(state.requestIds.replicatedForgottenZxid);

@@ -256,16 +256,6 @@ describe('snapshots', () => {
       }
     }
   });
-
-  it('include the most recent digest checkpoints', () => {
-    const driver = new TreeDriver();
-    for (let zxid = 1; zxid <= 1024 * 70; zxid += 1) driver.tree.applyNoop(zxid);
-    const checkpoints = driver.tree.checkpoints();
-    expect(checkpoints).toHaveLength(64);
-    expect(checkpoints[0]?.zxid).toBe(1024 * 7);
-    expect(checkpoints[63]).toEqual({ zxid: 1024 * 70, digest: driver.tree.digest() });
-    expect(loadSnapshot(driver.tree.beginSnapshot()).checkpoints()).toEqual(checkpoints);
-  });
 });
 
 describe('S51 overflow', () => {

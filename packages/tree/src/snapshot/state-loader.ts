@@ -214,10 +214,10 @@ export class StateLoader {
     for (let count = reader.varint(); count > 0; count -= 1) {
       state.origins.restore(reader.varint(), reader.varint(), reader.varint());
     }
+    // Skips the digest checkpoints that 0.6.0 and earlier stored.
     for (let count = reader.varint(); count > 0; count -= 1) {
-      const checkpointZxid = reader.varint();
+      reader.varint();
       reader.blob();
-      state.checkpoints.push({ zxid: checkpointZxid, digest: readUtf8(reader.bytes, reader.blobStart, reader.blobEnd) });
     }
     if (format >= SnapshotFormat.clockOffset) state.store.reapable.clockOffsets.read(reader);
     if (format >= SnapshotFormat.clockOffset) state.imports.read(reader);

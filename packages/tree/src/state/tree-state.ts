@@ -13,10 +13,6 @@ import { RequestIds } from './request-ids';
 import { SessionTable } from './session-table';
 import { ZnodeStore } from './znode-store';
 
-/** The state checksum (digest) is recorded as a checkpoint at every zxid that is a multiple of this interval. */
-const CHECKPOINT_INTERVAL = 1024;
-const CHECKPOINTS_KEPT = 64;
-
 /** Row numbers of the reserved znodes, which exist from zxid 0 and cannot be deleted. */
 export const ROOT_ROW = 1;
 export const CONFIG_ROW = 3;
@@ -28,12 +24,7 @@ export const RESERVED_PATHS: readonly string[] = ['/', '/zookeeper', '/zookeeper
 /** The ACL of /zookeeper/config, as in ZooKeeper: `world:anyone`, read only. Encoded as in acl-table.ts. */
 const READ_ONLY_ACL = new Uint8Array([1, ANYONE.length, 0, ...utf8Bytes(ANYONE)]);
 
-export interface Checkpoint {
-  readonly zxid: number;
-  readonly digest: string;
-}
-
-/** The replicated state, plus the change history and the checksum checkpoints that are derived from it. */
+/** The replicated state, plus the change history that is derived from it. */
 export class TreeState {
   readonly sum = new DigestSum();
   readonly hasher = new ItemHasher();
@@ -56,7 +47,6 @@ export class TreeState {
   readonly quotas = new QuotaTable(this.store);
   readonly imports = new ImportProgress();
   readonly history: ChangeHistory;
-  readonly checkpoints: Checkpoint[] = [];
   appliedZxid = 0;
   /** Timestamp of the last entry that took effect: the time recorded in the log entry plus the current clock offset. */
   timeMs = 0;
@@ -83,16 +73,6 @@ export class TreeState {
     if (this.featureLevel < Feature.stripedHash && level >= Feature.stripedHash) this.store.stripedHashZxid = this.appliedZxid;
     if (this.featureLevel < Feature.recipeZnodes && level >= Feature.recipeZnodes) this.store.recipeZnodesZxid = this.appliedZxid;
     this.featureLevel = Math.max(this.featureLevel, level);
-  }
-
-  /** Records the state checksum if a checkpoint is due at the current zxid. */
-  checkpoint(): void {
-    if (this.appliedZxid % CHECKPOINT_INTERVAL === 0) {
-      this.checkpoints.push({ zxid: this.appliedZxid, digest: this.digest() });
-      if (this.checkpoints.length > CHECKPOINTS_KEPT) {
-        this.checkpoints.shift();
-      }
-    }
   }
 
   digest(): string {

@@ -88,18 +88,12 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.integerField(1, message.term);
       writer.integerField(2, message.commitIndex);
       writer.integerField(3, message.round);
-      writer.integerField(4, message.digestZxid);
-      writer.stringField(5, message.digest);
-      writer.integerField(6, message.agreedZxid);
-      writer.stringField(7, message.agreedDigest);
       writeDigestSamples(writer, 8, message.samples);
       writePeerProgress(writer, 9, message.progress);
       break;
     case 'heartbeatReply':
       writer.integerField(1, message.term);
       writer.integerField(2, message.round);
-      writer.integerField(3, message.digestZxid);
-      writer.stringField(4, message.digest);
       writer.integerField(5, message.wallMs ?? 0);
       writeDigestSamples(writer, 6, message.samples);
       writePeerProgress(writer, 7, message.progress);
@@ -162,47 +156,35 @@ function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat
   let term = 0;
   let commitIndex = 0;
   let round = 0;
-  let digestZxid = 0;
-  let digest = '';
-  let agreedZxid = 0;
-  let agreedDigest = '';
   let samples: DigestSamples | undefined;
   let progress: PeerProgress | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) commitIndex = reader.unsigned();
     else if (reader.key === ((3 << 3) | 0)) round = reader.unsigned();
-    else if (reader.key === ((4 << 3) | 0)) digestZxid = reader.unsigned();
-    else if (reader.key === ((5 << 3) | 2)) digest = reader.string();
-    else if (reader.key === ((6 << 3) | 0)) agreedZxid = reader.unsigned();
-    else if (reader.key === ((7 << 3) | 2)) agreedDigest = reader.string();
     else if (reader.key === ((8 << 3) | 2)) samples = readDigestSamples(reader);
     else if (reader.key === ((9 << 3) | 2)) progress = readPeerProgress(reader);
     else reader.skip();
   }
-  return { type: 'heartbeat', term, commitIndex, round, digestZxid, digest, agreedZxid, agreedDigest, samples, progress };
+  return { type: 'heartbeat', term, commitIndex, round, samples, progress };
 }
 
 function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'heartbeatReply'> {
   let term = 0;
   let round = 0;
-  let digestZxid = 0;
-  let digest = '';
   let wallMs = 0;
   let samples: DigestSamples | undefined;
   let progress: PeerProgress | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
-    else if (reader.key === ((3 << 3) | 0)) digestZxid = reader.unsigned();
-    else if (reader.key === ((4 << 3) | 2)) digest = reader.string();
     else if (reader.key === ((5 << 3) | 0)) wallMs = reader.integer();
     else if (reader.key === ((6 << 3) | 2)) samples = readDigestSamples(reader);
     else if (reader.key === ((7 << 3) | 2)) progress = readPeerProgress(reader);
     else reader.skip();
   }
-  if (wallMs === 0) return { type: 'heartbeatReply', term, round, digestZxid, digest, samples, progress };
-  return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs, samples, progress };
+  if (wallMs === 0) return { type: 'heartbeatReply', term, round, samples, progress };
+  return { type: 'heartbeatReply', term, round, wallMs, samples, progress };
 }
 
 /** Reads a message of up to three unsigned integer fields. */

@@ -15,7 +15,7 @@ export interface HealthInputs {
   /** Unix time, in milliseconds. */
   readonly nowMs: number;
   readonly recent: RecentCounts;
-  /** Number of checkpoints since startup at which this replica and a peer had different checksums of the replicated state. */
+  /** Number of times since startup that this replica and a peer had different checksums of the replicated state. */
   readonly differences: number;
   /** Event loop lag, 99th percentile. */
   readonly loopLateMs: number;
