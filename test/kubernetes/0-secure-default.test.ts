@@ -97,13 +97,13 @@ describe('a default installation', () => {
 describe.each([
   ['Helm', (chart: string, options: string) => `helm upgrade --install grove ${chart} ${options}`],
   ['`helm template`', (chart: string, options: string) => `helm template grove ${chart} ${options} | kubectl apply --filename -`],
-])('a default installation of 0.5.0 with %s', (tool, deploy) => {
+])('an installation of 0.6.0 without TLS, with %s', (tool, deploy) => {
   const namespace = useNamespace('plaintext');
   const upgrade = (options: string): string => deploy('deploy/helm/grove', options);
 
   test('refuses the upgrade and names the value, with which it upgrades without a failed write', async () => {
-    await namespace.run(`git archive 2c1565c1 deploy/helm/grove | tar -x -C ${namespace.directory}
-      ${deploy(`${namespace.directory}/deploy/helm/grove`, '--set image.tag=previous')}`);
+    await namespace.run(`git archive 380f627a deploy/helm/grove | tar -x -C ${namespace.directory}
+      ${deploy(`${namespace.directory}/deploy/helm/grove`, '--set image.tag=380f627a,tls.mode=disabled')}`);
     await namespace.settled(3);
     await namespace.grove('create /hello world');
     await startClientPod(namespace);

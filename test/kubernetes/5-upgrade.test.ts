@@ -5,10 +5,11 @@ import { useNamespace, type Namespace } from './namespace';
 
 beforeAll(() => startNodes(5));
 
-/** Installs the manifests of a release, with this tag of the image. */
-async function installRelease(namespace: Namespace, commit: string, tag = '0.1.0'): Promise<void> {
+/** Installs the manifests of a release, with this tag of the image and these components. */
+async function installRelease(namespace: Namespace, commit: string, tag = '0.1.0', components = ''): Promise<void> {
   await namespace.run(`git archive ${commit} deploy/kubernetes | tar -x -C ${namespace.directory}
     sed -i 's/newTag: .*/newTag: ${tag}/' ${namespace.directory}/deploy/kubernetes/kustomization.yaml
+    echo 'components: [${components}]' >> ${namespace.directory}/deploy/kubernetes/kustomization.yaml
     kubectl apply -k ${namespace.directory}/deploy/kubernetes
     kubectl rollout status statefulset grove --timeout=5m`);
   await namespace.grove('--endpoints localhost:7410 create /hello world');
@@ -34,11 +35,11 @@ async function upgrade(namespace: Namespace): Promise<void> {
   expect(await namespace.grove('get /hello')).toBe('world');
 }
 
-describe('an installation from the manifests of 0.5.0', () => {
+describe('an installation from the manifests of 0.6.0 without TLS', () => {
   const namespace = useNamespace('latest-release');
 
   test('refuses the base and names the component, with which it upgrades without a failed write', async () => {
-    await installRelease(namespace, '2c1565c1', 'previous');
+    await installRelease(namespace, '380f627a', '380f627a', 'overlays/insecure');
     await underLoad(namespace, { tls: false, json: true }, async () => {
       const before = await namespace.revision();
       const refused = await namespace.attempt(manual('kustomize', 'Deploy'));

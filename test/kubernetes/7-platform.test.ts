@@ -1,5 +1,5 @@
 import { startNodes } from './cluster/control';
-import { startApplicationPod, startClientPod, underLoad, version } from './load';
+import { startApplicationPod, underLoad, version } from './load';
 import { manual } from './manual';
 import { useNamespace, type Namespace } from './namespace';
 
@@ -122,19 +122,19 @@ describe('the resize policy', () => {
 describe.each([
   ['helm3', '--reuse-values'],
   ['helm', '--reset-then-reuse-values'],
-])('an installation from the chart of 2c1565c1, with %s', (helm, reuse) => {
+])('an installation from the chart of 380f627a, with %s', (helm, reuse) => {
   const namespace = useNamespace('previous-release');
   const run = (script: string): Promise<string> => namespace.run(script.replaceAll(/\bhelm /g, `${helm} `));
 
   test(`upgrades with ${reuse}, keeps its password and fails no write`, async () => {
     const chart = `${namespace.directory}/deploy/helm/grove`;
-    await run(`git archive 2c1565c1 deploy/helm/grove | tar -x -C ${namespace.directory}
+    await run(`git archive 380f627a deploy/helm/grove | tar -x -C ${namespace.directory}
       helm install grove ${chart} --values ${chart}/values-production.yaml --wait \\
-        --set tls.mode=cert-manager,zookeeper.enabled=true,monitoring.enabled=true,networkPolicy.enabled=true,image.tag=previous`);
+        --set tls.mode=cert-manager,zookeeper.enabled=true,monitoring.enabled=true,networkPolicy.enabled=true,image.tag=380f627a`);
     await namespace.grove('create /hello world');
     const before = [await run(credential), await namespace.clusterId()];
     await expect(run(`${UPGRADE} ${reuse} --set fullnameOverride=renamed`)).rejects.toThrow('set fullnameOverride=grove.');
-    await startClientPod(namespace);
+    await startApplicationPod(namespace);
     await underLoad(namespace, {}, async () => {
       await run(`${UPGRADE} ${reuse} --set image.tag= --wait`);
       await namespace.grove('member raise');

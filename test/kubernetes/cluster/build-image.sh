@@ -2,7 +2,7 @@
 # Usage: build-image.sh [current] [previous] [zookeeper]
 # Builds the images from their unmodified Dockerfiles, on a stand-in for the base image. Nothing is pulled. The default is all three:
 #   current   grove:VERSION from this checkout, with the version in package.json
-#   previous  grove:0.1.0, and the latest release as grove:previous, unless they are cached
+#   previous  grove:0.1.0, and the latest release as grove:380f627a, unless they are cached
 #   zookeeper zookeeper:debian with Debian's ZooKeeper package, unless it is cached
 # load-image.sh and up.sh load the results into the nodes.
 # shellcheck source-path=SCRIPTDIR source=environment.sh
@@ -90,7 +90,7 @@ for image in "$@"; do
     current) build "grove:$(jq --raw-output .version "$CHECKOUT/package.json")" grove "$CHECKOUT" ;;
     previous)
       build_release 0.1.0 1326590
-      build_release previous 2c1565c1
+      build_release 380f627a 380f627a
       ;;
     zookeeper) [ -e "$WORK/images/zookeeper.tar" ] || build zookeeper:debian zookeeper "$HERE/zookeeper" Dockerfile ;;
     *) fail "Unknown image '$image'. Use 'current', 'previous' or 'zookeeper'." ;;
