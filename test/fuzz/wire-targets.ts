@@ -82,7 +82,16 @@ export function peerMessages(): readonly Uint8Array[] {
       term: 3,
       commitIndex: 8,
       round: 4,
-      samples: { zxid: 8, digest: 'abc', agreedZxid: 7, agreedDigest: 'abd', wantedZxid: 0, source: 0, changeCount: 2, agreedChangeCount: 1 },
+      samples: {
+        zxid: 8,
+        digest: 'abc',
+        agreedZxid: 7,
+        agreedDigest: 'abd',
+        wantedZxid: 0,
+        source: 0,
+        changeCount: 2,
+        agreedChangeCount: 1,
+      },
     }),
     encodeControl({
       type: 'sessionReport',

@@ -24,7 +24,7 @@ const CLEANUP_MS = 1_000;
 /**
  * Connects to one of the replicas, opens a session and authenticates it.
  * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or at once if the port or the TLS
- * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected. UNIMPLEMENTED if the cluster is below feature level 7.
+ * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected. UNIMPLEMENTED if the cluster is below feature level 8.
  * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
  * @throws TypeError if an option, an endpoint or an environment variable is malformed.
  */

@@ -3,7 +3,7 @@ import type { ServerInfo } from '@grove/wire';
 import { GroveError } from './session';
 
 /** A cluster at a lower level may ignore a field that this library sends, such as the condition of a write. */
-export const FEATURE_LEVEL_MIN = 7;
+export const FEATURE_LEVEL_MIN = 8;
 /** How long an endpoint's level is trusted, because another cluster can take over the address. */
 const ENDPOINT_REUSE_MS = 10_000;
 
@@ -24,5 +24,5 @@ export function isKnownSupported(clusterIdOrEndpoint: string): boolean {
 
 export function levelTooLow(level: number): GroveError {
   const cause = `the cluster is at feature level ${Math.max(1, level)}, but this client requires level ${FEATURE_LEVEL_MIN}`;
-  return new GroveError(ErrorCode.UNIMPLEMENTED, '', `${cause}; upgrade the replicas to 0.5.0 or later, and run \`grove member raise\``);
+  return new GroveError(ErrorCode.UNIMPLEMENTED, '', `${cause}; upgrade the replicas to 0.6.0 or later, and run \`grove member raise\``);
 }

@@ -20,11 +20,11 @@ function setUp() {
   core.start();
   transport.last.started({ zxid: 10 }).flush();
   /** Sends the queued requests, loses the connection, and sends them again on a connection that starts at zxid 30. */
-  const reconnect = (lastSequence: number, ordersResentReads = true): FakeConnection => {
+  const reconnect = (lastSequence: number): FakeConnection => {
     clock.runDeferred();
     transport.last.break();
     clock.advance(100);
-    transport.last.started({ zxid: 30, lastSequence, ordersResentReads }).flush();
+    transport.last.started({ zxid: 30, lastSequence }).flush();
     clock.runDeferred();
     return transport.last;
   };
@@ -63,18 +63,4 @@ test('if the replica cannot read the earlier state, an ordered read fails and an
   clock.runDeferred();
   replica.answer(replica.requests[3], 30, data()).flush();
   expect(await unordered).toBe(30);
-});
-
-test.each([
-  [1, 'overtaken', 'removeWatches'],
-  [0, 30, 'delete'],
-])('P2: a replica that ignores the position, and has applied %i later writes, yields %s', async (lastSequence, expected, lastRequest) => {
-  const { client, clock, reconnect } = setUp();
-  const read = outcomeOf(client.getData('/a', { watch: () => undefined }));
-  void client.delete('/a');
-  const replica = reconnect(lastSequence, false);
-  replica.answer(replica.requests[0], 30, data()).flush();
-  expect(await read).toBe(expected);
-  clock.runDeferred();
-  expect(replica.requests.at(-1)?.operation.type).toBe(lastRequest);
 });

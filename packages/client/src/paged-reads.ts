@@ -89,9 +89,7 @@ export async function* subtreePages(
     const unreadable: string[] = [];
     for (const { path: each, data, stat, noData } of result.nodes) {
       if (stat === null) unreadable.push(each);
-      // A 0.5.0 replica does not filter.
-      else if (!ephemeralOnly || stat.kind === 'ephemeral')
-        nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, !withoutData));
+      else nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, !withoutData));
     }
     yield { nodes, unreadable, cursor: new Uint8Array(result.cursor), zxid };
   } while (pageToken !== undefined);

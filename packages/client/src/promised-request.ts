@@ -59,11 +59,6 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     this.resolve(this.outcome.of(result as ResultOf<Type>, response.zxid, this.path));
   }
 
-  override discarded({ code }: Answer): void {
-    this.onResponse?.(code, true);
-    this.onResponse = null;
-  }
-
   protected isAborted(): boolean {
     return false;
   }

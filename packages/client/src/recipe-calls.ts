@@ -71,8 +71,6 @@ export class RecipeCalls {
     } catch (error) {
       if (signal.aborted) return null;
       if (!(error instanceof GroveError)) throw error;
-      if (error.code === ErrorCode.UNIMPLEMENTED)
-        throw new GroveError(error.code, path, `${endpoint} has no ${method}; upgrade the replicas first`);
       if (!UNAVAILABLE.includes(error.code) || error.code === ErrorCode.NOTREADONLY || finalErrors.has(error)) throw error;
       this.pool.disconnect(endpoint);
       return null;

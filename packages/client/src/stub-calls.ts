@@ -4,7 +4,7 @@ import type { MethodDefinition, ServiceClientConstructor, ServiceError } from '@
 import { ErrorCode, ErrorTrailer } from '@grove/wire';
 import { onAbort, unlessAborted } from './abort-listeners';
 import { TRANSIENT, UNAVAILABLE, finalErrors } from './failover';
-import { metadataFor, statusDetailsOf, toGroveError } from './grpc-channel';
+import { metadataFor, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { GroveError } from './session/grove-error';
 
@@ -108,11 +108,8 @@ function failureOf<Request, Response>(error: ServiceError, replica: Replica, stu
   const { endpoint, path = '', lostAs } = replica;
   const failure = toGroveError(error, path, replica);
   const has = (trailer: string): boolean => error.metadata.get(trailer).length > 0;
-  // Replicas of 0.5.0 send only the details.
-  const details = statusDetailsOf(error);
-  const isFinal = has(ErrorTrailer.name) ? !has(ErrorTrailer.retryAfterMs) : details?.retryable === false;
-  if (isFinal && TRANSIENT.includes(failure.code)) finalErrors.add(failure);
-  if (lostAs === undefined || has(ErrorTrailer.name) || details !== null || !UNAVAILABLE.includes(failure.code)) return failure;
+  if (has(ErrorTrailer.name) && !has(ErrorTrailer.retryAfterMs) && TRANSIENT.includes(failure.code)) finalErrors.add(failure);
+  if (lostAs === undefined || has(ErrorTrailer.name) || !UNAVAILABLE.includes(failure.code)) return failure;
   return new GroveError(
     lostAs,
     path,

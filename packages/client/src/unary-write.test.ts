@@ -1,7 +1,7 @@
 import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
+import { ErrorCode, ErrorTrailer, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
 import { asBuffer, identity, methods } from './grpc-channel';
 import { FakeServer } from './testing/fake-server';
 import { writeOnce } from './unary-write';
@@ -55,17 +55,13 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
   return `127.0.0.1:${port}`;
 }
 
-function failing(
-  grpcCode: StatusObject['code'],
-  reason: string,
-  retryAfterMs = 0,
-  message = 'so',
-  more: { retryable?: false } = {},
-): Handler {
+function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 0, message = 'so', { retryable = true } = {}): Handler {
   return (done) => {
     const metadata = new Metadata();
-    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs, ...more });
+    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs });
     metadata.set('grpc-status-details-bin', Buffer.from(details));
+    metadata.set(ErrorTrailer.name, reason);
+    if (retryable) metadata.set(ErrorTrailer.retryAfterMs, String(retryAfterMs));
     done({ code: grpcCode, details: 'so', metadata });
   };
 }

@@ -1,6 +1,6 @@
 import { Metadata, Server, ServerCredentials, status as grpcStatus } from '@grpc/grpc-js';
 import type { GrpcObject, ServerWritableStream, ServiceClientConstructor } from '@grpc/grpc-js';
-import { encodeStatusDetails, errorName, grpcStatusOf } from '@grove/wire';
+import { ErrorTrailer, encodeStatusDetails, errorName, grpcStatusOf, isTransient } from '@grove/wire';
 import { jsonStubs } from './json-stubs';
 
 /** A request received by a fake replica. */
@@ -61,6 +61,8 @@ export const fails =
   (reply) => {
     const [grpcCode, reason, metadata] = [grpcStatusOf(code), errorName(code), new Metadata()];
     metadata.set('grpc-status-details-bin', Buffer.from(encodeStatusDetails({ grpcCode, reason, message: `${reason}: ${detail}` })));
+    metadata.set(ErrorTrailer.name, reason);
+    if (isTransient(code)) metadata.set(ErrorTrailer.retryAfterMs, '0');
     reply.emit('error', { code: grpcCode, details: detail, metadata });
   };
 

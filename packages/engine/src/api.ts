@@ -364,7 +364,7 @@ export interface DiagnosisApi {
   childrenUpTo(path: string, zxid: number): readonly string[];
   /** Returns the paths of a session's ephemeral znodes. */
   ephemeralsOf(sessionId: number): readonly string[];
-  /** Returns true if the session is known not to use the ZooKeeper port. Below feature level 8, that is never known. */
+  /** Returns true if the session exists, and does not use the ZooKeeper port. */
   isNativeSession(sessionId: number): boolean;
   /** Returns the highest watch count of any session on this replica. */
   largestWatchCount(): number;

@@ -84,7 +84,7 @@ export const Feature = {
 export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLevel, 0);
 
 /** The lowest feature level at which this version serves. It applies the entries of lower levels only to replay stored data. */
-export const FEATURE_LEVEL_MIN = 7;
+export const FEATURE_LEVEL_MIN = 8;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
 export const FEATURE_LEVEL_NEWEST = 9;

@@ -16,7 +16,7 @@ const head = 'REPLICA  ROLE   PEERS    CLIENTS\n';
 
 test('list prints the members and the membership version', async () => {
   const rows = [1, 2, 3].map((n) => `${n}        voter  h${n}:7420  h${n}:7410\n`).join('');
-  expect(await grove('list')).toEqual({ code: 0, out: head + rows, err: 'version 7\nfeature level 7\n' });
+  expect(await grove('list')).toEqual({ code: 0, out: head + rows, err: 'version 7\nfeature level 8\n' });
   expect(JSON.parse((await fixture.run(['member', 'list', '--output', 'json'])).out)).toMatchObject({
     version: 7,
     members: [{ replica: 1 }, {}, {}],
@@ -108,7 +108,7 @@ test('member raise requests the given feature level, or by default the minimum l
   fixture.server.membership = { ...fixture.server.membership, members: [] };
   await grove('raise');
   await grove('raise');
-  expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, 7, -1]);
+  expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, 8, -1]);
 });
 
 test('retries after a concurrent change or an outdated version, and reports other errors', async () => {
@@ -163,7 +163,7 @@ test.each([
   ['move 3=n3:7420', 0, /start replica 3 at n3:7420/],
   ['promote 3', 0, /nothing was changed/],
   ['remove 3', 0, /replica 3 is no longer a member; stop it/],
-  ['raise 7', 0, /nothing was changed: the feature level is already 7/],
+  ['raise 8', 0, /nothing was changed: the feature level is already 8/],
   ['add 4=::1:7420', 2, /in brackets/],
 ])('member %s exits with %d and names the next step', async (line, code, note) => {
   expect(await grove(...line.split(' '), '--hints')).toMatchObject({ code, err: expect.stringMatching(note) as string });

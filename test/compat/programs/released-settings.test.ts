@@ -1,14 +1,12 @@
 import { createPublicKey } from 'node:crypto';
 import * as replicaNow from '@grove/replica';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ReleasedFile, releasedProgram } from '../release';
 
 type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
 
 const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', 'data-dir': '/data' } as const;
 const SETTING_COUNT = 107;
-/** Released settings that the replica now refuses. */
-const REMOVED: readonly string[] = [];
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
@@ -119,8 +117,7 @@ function settingsOf({ readConfiguration }: Replica): readonly Setting[] {
 describe('replica settings of the latest release', () => {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
   const released = require(releasedProgram(ReleasedFile.configuration)) as Replica;
-  const documented = settingsOf(released);
-  const settings = documented.filter(({ flag }) => !REMOVED.includes(flag));
+  const settings = settingsOf(released);
   const required = Object.entries(REQUIRED).map(([flag, value]) => ({ flag, value }));
   const groups = [
     ...settings.filter(isIndependent).map(({ flag: own }) => settings.filter(({ flag }) => flag === own || REQUIRES[own]?.includes(flag))),
@@ -128,18 +125,8 @@ describe('replica settings of the latest release', () => {
   ].filter((group) => group.length > 0);
 
   it('are all listed in the released help', () => {
-    expect(documented).toHaveLength(SETTING_COUNT);
+    expect(settings).toHaveLength(SETTING_COUNT);
   });
-
-  for (const { flag, value } of documented.filter((setting) => REMOVED.includes(setting.flag)))
-    it(`--${flag} is refused with the advice to remove it`, () => {
-      const args = required.flatMap((setting) => [`--${setting.flag}`, setting.value]);
-      const refusal = (name: string): object => ({ type: 'mistake', message: expect.stringMatching(`${name} .*remove it`) as string });
-      expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? []].flat(), {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
-      expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? 'true' }, 'grove-0', '1')).toEqual(
-        refusal(variableOf(flag)),
-      );
-    });
 
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(
     '%s keeps its meaning as a flag and as an environment variable',
@@ -154,7 +141,7 @@ describe('replica settings of the latest release', () => {
         if (releasedResult.type !== 'configuration')
           throw new Error(`the release refuses these settings: ${JSON.stringify(releasedResult)}`);
         // Ignore the highest supported feature level: it is not a setting, and a later version may raise it.
-        const engine = { ...releasedResult.configuration.engine, featureLevel: FEATURE_LEVEL_NEWEST };
+        const engine = { ...releasedResult.configuration.engine, featureLevel: FEATURE_LEVEL_NEWEST, featureLevelMin: FEATURE_LEVEL_MIN };
         const expected = { ...releasedResult, configuration: { ...releasedResult.configuration, engine } };
         expect(replicaNow.readConfiguration(flags, environment, 'grove-0', '1')).toMatchObject(expected);
       }

@@ -132,14 +132,11 @@ test('continues a restore on another replica against the same two states', async
   expect(two.calls[0]?.request).toMatchObject({ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false });
 });
 
-test.each([[[]], [[ErrorCode.INCOMPLETE]]])(
-  'a restore that leaves a znode unrestored rejects, if the stream ends with %j',
-  async (ending) => {
-    one.restore = () => [{ range: fakeRange(3, 8), steps: [{ path: '/a', action: 'failed', reason: 'NOAUTH' }] }, ...ending];
-    await expect(client.history.restore('/a', 3)).rejects.toMatchObject({ name: 'INCOMPLETE' });
-    expect(two.calls).toEqual([]);
-  },
-);
+test('a restore that leaves a znode unrestored rejects, and is not repeated', async () => {
+  one.restore = () => [{ range: fakeRange(3, 8), steps: [{ path: '/a', action: 'failed', reason: 'NOAUTH' }] }, ErrorCode.INCOMPLETE];
+  await expect(client.history.restore('/a', 3)).rejects.toMatchObject({ name: 'INCOMPLETE' });
+  expect(two.calls).toEqual([]);
+});
 
 test('ends a stalled call on abort and on close', async () => {
   const controller = new AbortController();

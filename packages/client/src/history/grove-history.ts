@@ -1,4 +1,4 @@
-import { ErrorCode, UnrestoredSteps } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import type { HistoryInfo, HistoryRange, RestoreStep, Stat } from '@grove/wire';
 import { checkOptions } from '../argument-checks';
 import type { AbortOptions } from '../client-options';
@@ -172,12 +172,6 @@ export class GroveHistory {
       if (unreported.length > 0) await options.onProgress?.(unreported);
     }
     if (range === undefined) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the replica sent no response');
-    if (!request.dryRun && !request.allowPartial) {
-      // A replica of version 0.5.0 does not report this error itself.
-      const unrestored = new UnrestoredSteps();
-      unrestored.add(steps.values());
-      if (unrestored.message !== null) throw new GroveError(ErrorCode.INCOMPLETE, path, unrestored.message);
-    }
     const counts = { create: 0, overwrite: 0, delete: 0, keepChanged: 0, keepNewer: 0, skipEphemeral: 0, conflict: 0, failed: 0 };
     for (const { action } of steps.values()) counts[action] += 1;
     return { steps: [...steps.values()], counts, range };

@@ -1,9 +1,6 @@
-import type { OperationType, SessionStarted } from '@grove/wire';
+import type { SessionStarted } from '@grove/wire';
 import type { PendingRequest } from './pending-requests';
 import type { PersistentTarget, SessionWatchEvent, WatchListener } from './watch-registry';
-
-/** The requests that return nothing of the tree, and so cannot show a later write. */
-const STATELESS: ReadonlySet<OperationType> = new Set(['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI']);
 
 export interface DelayedEvent {
   readonly event: SessionWatchEvent;
@@ -42,11 +39,6 @@ export class OvertakenReads {
   /** True if new events must be passed to `delay`. */
   get delaysEvents(): boolean {
     return this.last !== null || this.head < this.events.length;
-  }
-
-  /** Returns true if the response to a request may show a later write, because the replica is too old to prevent that. */
-  isUnreliable(request: PendingRequest): boolean {
-    return this.isOvertaken(request) && this.started?.ordersResentReads !== true && request.isOrdered && !STATELESS.has(request.type);
   }
 
   /** Must be called for every response. */

@@ -138,11 +138,6 @@ export abstract class PendingRequest implements OperationSlice {
     // Only requests that can be withdrawn have something to release.
   }
 
-  /** Called with a response that the session replaces by a failure, before `answered`. */
-  discarded(_response: Answer): void {
-    // Only requests that set a watch have something to undo.
-  }
-
   /** Called once, with the response or a client-side failure. Must not retain `response`. */
   abstract answered(response: Answer): void;
 }

@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import { GroveError } from './grove-error';
 import { brandError } from './error-brand';
 
-export const READ_OVERTAKEN =
+const READ_OVERTAKEN =
   'the connection was lost before this read was answered, and a later write of this client was already applied, and the replica cannot read the state from before that write; read again for the current value';
 
 /**

@@ -29,7 +29,6 @@ import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { ReadOnlyLogins } from './read-only-logins';
-import { READ_OVERTAKEN } from './read-overtaken-error';
 import { operationBytesMax } from './request-size';
 import { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
@@ -513,9 +512,6 @@ export class SessionCore implements SessionResponseVisitor {
     else if (view.code === ErrorCode.READOVERTAKEN && !request.isOrdered) {
       request.nextWriteSequence = 0;
       this.request(request);
-    } else if (this.overtaken.isUnreliable(request)) {
-      request.discarded(this.response.show(frame, view));
-      this.fail(request, ErrorCode.READOVERTAKEN, READ_OVERTAKEN);
     } else if (view.missedEvents === null) this.deliver(request, this.response.show(frame, view));
     else this.deliverWithEvents(request, this.response.show(frame, view), view.missedEvents);
   }

@@ -121,7 +121,6 @@ export class FakeConnection {
       timeoutMs?: number;
       readOnly?: boolean;
       maxFrameBytes?: number;
-      ordersResentReads?: boolean;
     } = {},
   ): this {
     const sessionSecret = this.attach === null ? Uint8Array.of(1, 2, 3) : new Uint8Array(0);
@@ -130,7 +129,6 @@ export class FakeConnection {
       timeoutMs: 6_000,
       generation: 1,
       lastSequence: 0,
-      ordersResentReads: true,
       zxid: 10,
       replica: 1,
       sessionSecret,

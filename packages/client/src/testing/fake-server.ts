@@ -2,6 +2,7 @@ import { Server, ServerCredentials, Metadata } from '@grpc/grpc-js';
 import type { MethodDefinition, ServerDuplexStream, ServerWritableStream, ServiceDefinition } from '@grpc/grpc-js';
 import {
   ErrorCode,
+  ErrorTrailer,
   SessionResponseBuilder,
   decodeMembershipChange,
   decodeOperation,
@@ -17,6 +18,7 @@ import {
   encodeStatusResponse,
   errorName,
   grpcStatusOf,
+  isTransient,
   visitSessionRequest,
 } from '@grove/wire';
 import { encodeWatchResponse } from '@grove/wire/dist/testing/codecs';
@@ -62,6 +64,8 @@ function failure(code: number, message: string): { readonly code: number; readon
   const metadata = new Metadata();
   const details = encodeStatusDetails({ grpcCode: grpcStatusOf(code), message: `${errorName(code)}: ${message}`, reason: errorName(code) });
   metadata.set('grpc-status-details-bin', asBuffer(details));
+  metadata.set(ErrorTrailer.name, errorName(code));
+  if (isTransient(code)) metadata.set(ErrorTrailer.retryAfterMs, '0');
   return { code: grpcStatusOf(code), details: message, metadata };
 }
 
@@ -94,7 +98,7 @@ export class FakeServer {
   readonly history = new FakeHistory();
   readonly watchRequests: WatchRequest[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
-  membership: Membership = { version: 7, featureLevel: 7, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
+  membership: Membership = { version: 7, featureLevel: 8, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
   /**
    * The membership changes that the server has received. `changeCodes` holds the error codes to respond with, in order; code 0 applies the
    * change.

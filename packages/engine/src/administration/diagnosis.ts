@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import { Feature, ZOOKEEPER_MARKER } from '@grove/tree';
+import { ZOOKEEPER_MARKER } from '@grove/tree';
 import type { PolicyView, ReadOutcome } from '@grove/tree';
 import { CauseMessage, ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation, QuotaUse, ResultOf, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
@@ -109,8 +109,7 @@ export class Diagnosis implements DiagnosisApi {
   }
 
   isNativeSession(sessionId: number): boolean {
-    const tree = this.context()?.tree;
-    const session = tree !== undefined && tree.featureLevel >= Feature.sessionMarkers ? tree.session(sessionId) : undefined;
+    const session = this.context()?.tree.session(sessionId);
     return session?.zookeeperId === null && !session.identities.includes(ZOOKEEPER_MARKER);
   }
 

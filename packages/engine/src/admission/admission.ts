@@ -1,4 +1,4 @@
-import { Feature, OPERATION_LEVELS } from '@grove/tree';
+import { OPERATION_LEVELS } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationTable } from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
@@ -107,12 +107,6 @@ export class Admission {
     const refusal = field === OperationField.multi ? this.multiRefusal(reader) : this.contentRefusal(field, reader);
     reader.reset(EMPTY);
     return refusal;
-  }
-
-  /** Returns null unless the write is conditional on a lock session, and the tree would ignore that. */
-  lockRefusal(lockSessionId: number): Refusal | null {
-    const isIgnored = lockSessionId !== 0 && this.context.tree.featureLevel < Feature.lockSession;
-    return isIgnored ? this.levelTooLow('lock_session_id', Feature.lockSession) : null;
   }
 
   /** Returns the reason why an import batch cannot be logged now, or null if it can. */

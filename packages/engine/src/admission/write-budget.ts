@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import { ErrorCode, OperationField, PressureFlag } from '@grove/wire';
 import type { Context } from '../context';
 import { throttled, type Refusal } from './admission';
@@ -87,8 +86,8 @@ export class WriteBudget {
    * charging its maximum would throttle ordinary multis.
    */
   responseBytesMaxOf(field: number): number {
-    const { options, tree } = this.context;
-    if (field !== OperationField.multi || options.memoryMaxBytes === 0 || tree.featureLevel < Feature.responseLimit) return 0;
+    const { options } = this.context;
+    if (field !== OperationField.multi || options.memoryMaxBytes === 0) return 0;
     const availableBytes = Math.min(options.memoryMaxBytes * RESPONSE_SHARE, this.storedResponseBytes + this.freeBytes / 4);
     return Math.floor(Math.max(RESPONSE_BYTES_MIN, availableBytes));
   }

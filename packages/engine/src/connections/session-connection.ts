@@ -483,7 +483,6 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const { operationField: field, operationStart: start, operationEnd: end } = request;
     const { admission, budget } = this.context;
     const refusal =
-      admission.lockRefusal(request.lockSessionId) ??
       admission.refusal(field, frame, start, end, this.queue.length, this.waits) ??
       budget.charge(field, frame, start, end, this.sessionId, NO_IDENTITIES, this.waits);
     if (field === OperationField.close && refusal === null) this.closeRequestId = request.id;

@@ -239,7 +239,16 @@ test.each([
     term,
     commitIndex: 0,
     round: 1,
-    samples: { zxid: 0, digest: '', agreedZxid: digestZxid, agreedDigest: 'another', wantedZxid: 0, source: 0, changeCount: 0, agreedChangeCount: 0 },
+    samples: {
+      zxid: 0,
+      digest: '',
+      agreedZxid: digestZxid,
+      agreedDigest: 'another',
+      wantedZxid: 0,
+      source: 0,
+      changeCount: 0,
+      agreedChangeCount: 0,
+    },
   });
   follower.engine.onPeerMessage(isLeader ? leader.id : 9, 'control', heartbeat, '');
   expect(follower.engine.status().diverged).toBe(isLeader);

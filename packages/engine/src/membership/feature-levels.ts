@@ -10,8 +10,6 @@ export interface LevelBlocker {
 
 /** Maximum age of a member's report of the feature level that it supports. Members report at least twice per second. */
 const REPORT_MAX_AGE_MS = 2_000;
-/** Versions that support only lower levels cannot read the block that closes a new cluster. */
-const CLOSED_LEVEL_MIN = 8;
 
 /**
  * Raises the replicated feature level. That level, not the running version, determines how entries are applied and snapshots are written.
@@ -74,7 +72,7 @@ export class FeatureLevels {
     const isClosed = isNewCluster && decision.isClosed;
     // This replica may have been downgraded since the bootstrap.
     const firstLevel = isNewCluster ? Math.min(decision.featureLevel, options.featureLevel) : 0;
-    const level = Math.max(this.requiredLevel, firstLevel, isClosed ? CLOSED_LEVEL_MIN : 0);
+    const level = Math.max(this.requiredLevel, firstLevel);
     if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level, isClosed);
   }
 

@@ -41,7 +41,7 @@ function expectRaised(cluster: TestCluster): void {
 
 const progress = ({ engine }: TestReplica) => ({ term: engine?.volumeAge?.term, lastIndex: engine?.volumeAge?.lastIndex });
 
-test.each([1, 2, 3, 4, 5, 6].flatMap((level) => [1, 3].map((size) => [level, size])))(
+test.each([1, 2, 3, 4, 5, 6, 7].flatMap((level) => [1, 3].map((size) => [level, size])))(
   'data of level %i is raised after all of its %i replicas are restarted',
   (level, size) => {
     const cluster = oldCluster(level, size);
@@ -84,7 +84,7 @@ test('a majority is raised without a lost replica, which catches up if it return
 
 describe('a rolling upgrade of a cluster that was never raised', () => {
   function begin() {
-    const cluster = oldCluster(6);
+    const cluster = oldCluster(7);
     const first = cluster.replica(3);
     const before = progress(first);
     restart(first);
@@ -98,7 +98,7 @@ describe('a rolling upgrade of a cluster that was never raised', () => {
 
   test('stops at the first replica, which names both remedies, and continues after the raise', () => {
     const { cluster, first } = begin();
-    const remedies = expect.stringMatching(/level 6.*grove member raise.*stop all replicas.*backup/) as string;
+    const remedies = expect.stringMatching(/level 7.*grove member raise.*stop all replicas.*backup/) as string;
     expect(first.engine?.status()).toMatchObject({ ready: false, levelProblem: remedies });
     expect(first.logLines.filter((line) => line.includes('waiting without changing the data'))).toEqual([remedies]);
     awaitSuccess(cluster, requestChange(cluster.replica(1), { featureLevel: -1 }));
@@ -113,7 +113,7 @@ describe('a rolling upgrade of a cluster that was never raised', () => {
 
   test('can be rolled back to the release that wrote the data', () => {
     const { cluster, first } = begin();
-    restart(first, release(6));
+    restart(first, release(7));
     cluster.untilReady();
     cluster.untilConverged();
     cluster.assertHealthy();
@@ -132,7 +132,7 @@ describe('a rolling upgrade of a cluster that was never raised', () => {
   });
 
   test('a replica that joins with an empty data directory serves nothing until the raise, and says why', () => {
-    const cluster = oldCluster(6);
+    const cluster = oldCluster(7);
     const lost = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
     lost.kill();
     const empty = cluster.replaced(lost);

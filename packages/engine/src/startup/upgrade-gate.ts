@@ -16,7 +16,7 @@ const LEVEL_QUERY = { version: null, joining: [], leaving: [], members: null, fe
 export function levelTooLow(level: number, featureLevelMin: number): string {
   return (
     `the data is at feature level ${Math.max(1, level)}, but this version requires level ${featureLevelMin}. ` +
-    `If the other replicas run 0.5.0, run \`grove member raise ${featureLevelMin}\`; this replica then joins them. ` +
+    `If the other replicas run 0.6.0, run \`grove member raise ${featureLevelMin}\`; this replica then joins them. ` +
     'If they are older, or have no quorum or no superuser, stop all replicas, and start them all with this version. ' +
     'Neither can be undone, so first save a backup, or copy the data directories while all replicas are stopped'
   );

@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import type { Outcome, Tree } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
@@ -70,12 +69,8 @@ export class IdempotentWrites {
       else if (tree.requestIds.isForgottenZxidReplicated) forward(fromZxid);
       else fail(ErrorCode.OUTCOMEUNKNOWN, tree.requestIds.isForgottenZxidAssumed ? SNAPSHOT_LOADED : REQUEST_ID_FORGOTTEN);
     };
-    const forward = (firstUncheckedZxid: number): void => {
-      const retry = (): void => attempt(firstUncheckedZxid);
-      // The response is empty if a leader of version 0.5.0 replaced the write with a no-op, because its ID might be evicted.
-      const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
-      pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
-    };
+    const forward = (firstUncheckedZxid: number): void =>
+      pending.submit({ ...write, firstUncheckedZxid }, applied, fail, deadlineMs, () => attempt(firstUncheckedZxid));
     const isKnown = (): boolean => context.tree.requestIds.zxidOf(write.requestId) !== null;
     const waitMs = this.msUntilCapacity();
     if (waitMs > 0 && !isKnown()) fail(ErrorCode.THROTTLEDOP, TOO_MANY_IDS, waitMs);
@@ -93,7 +88,7 @@ export class IdempotentWrites {
   private msUntilCapacity(): number {
     const { logClock, options, tree } = this.context;
     const bytesMax = Math.min(ID_BYTES_MAX, (options.memoryMaxBytes || Infinity) * ID_MEMORY_SHARE);
-    if (tree.featureLevel < Feature.minimumRetention || tree.requestIds.heldBytes < bytesMax) return 0;
+    if (tree.requestIds.heldBytes < bytesMax) return 0;
     return Math.ceil(tree.requestIds.evictableAtMs - (logClock.estimateMs() ?? Infinity));
   }
 

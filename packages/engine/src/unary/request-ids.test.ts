@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { UnaryCall } from '../api';
@@ -211,26 +210,20 @@ describe('P8', () => {
     expect([write(testCluster, 1, set(0), newId()), write(testCluster, 1, set(0), newId())]).toEqual([0, 0]);
   }, 120_000);
 
-  test.each([
-    [Feature.lockSession, [0, ErrorCode.LOCKEXPIRED]],
-    [Feature.lockSession - 1, [ErrorCode.UNIMPLEMENTED, ErrorCode.UNIMPLEMENTED]],
-  ])(
-    'P12 at level %i, a write that names a lock session has the results %j before and after that session expires',
-    (featureLevel, codes) => {
-      const testCluster = new TestCluster(3, { featureLevel });
-      testCluster.start();
-      testCluster.untilReady();
-      write(testCluster, 1, create('/k'), new Uint8Array(0));
-      const holder = new TestClient(testCluster).open(1, 4_000);
-      holder.do(create('/lock'));
-      const guard = { lockSessionId: holder.sessionId };
-      const before = write(testCluster, 2, set(1), id, guard);
-      testCluster.clock.run(6_000);
-      expect([before, write(testCluster, 2, set(2), newId(), guard)]).toEqual(codes);
-      expect(write(testCluster, 3, set(1), id, guard)).toBe(before);
-      expect(valueAfterRecovery(testCluster)).not.toBe(2);
-    },
-  );
+  test('P12 a write that names a lock session fails once that session has expired', () => {
+    const testCluster = new TestCluster(3);
+    testCluster.start();
+    testCluster.untilReady();
+    write(testCluster, 1, create('/k'), new Uint8Array(0));
+    const holder = new TestClient(testCluster).open(1, 4_000);
+    holder.do(create('/lock'));
+    const guard = { lockSessionId: holder.sessionId };
+    const before = write(testCluster, 2, set(1), id, guard);
+    testCluster.clock.run(6_000);
+    expect([before, write(testCluster, 2, set(2), newId(), guard)]).toEqual([0, ErrorCode.LOCKEXPIRED]);
+    expect(write(testCluster, 3, set(1), id, guard)).toBe(before);
+    expect(valueAfterRecovery(testCluster)).not.toBe(2);
+  });
 
   /** Writes with a new ID every 500 ms, so that after 300 s, IDs are evicted all the time. */
   function age(testCluster: TestCluster, leader: number, ms: number): void {

@@ -37,7 +37,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     appliedZxid: 50,
     featureLevel: 4,
     sessionCount: 0,
-    requestIds: { remember: () => () => false, forgottenZxid: 0, zxidOf: () => null },
+    requestIds: { remember: () => () => false, forgottenZxid: 0, heldBytes: 0, zxidOf: () => null },
     callers: { policy: null, principalOf: () => ({ isAdmitted: true, expiresAtMs: Infinity }) },
     sessionSecretMatches: () => true,
     session: () => ({ identities: [] }),

@@ -236,7 +236,6 @@ export class UnaryCalls {
     const { context } = this;
     const { lockSessionId = 0 } = call;
     const refusal =
-      context.admission.lockRefusal(lockSessionId) ??
       context.admission.refusal(field, call.operation, 0, call.operation.length, 0) ??
       context.budget.charge(field, call.operation, 0, call.operation.length, call.sessionId, identities);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { cleanSetting, parseBoolean } from '@grove/wire';
 import { misspelledVariables } from './misspelled-variables';
 import type { Setting } from './setting-kinds';
-import { environmentName, removedSettings, settingGroups, settings, type SettingName, type SettingValues } from './settings';
+import { environmentName, settingGroups, settings, type SettingName, type SettingValues } from './settings';
 import { numberHint, strayArgumentMessage, unknownOptionHint } from './usage-hints';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -34,12 +34,6 @@ const SERVICE_LINK = /^(tcp|udp|sctp):\/\//;
 
 /** Flags take precedence over variables. `args` excludes the Node.js executable and the script. */
 export function parseCommandLine(args: readonly string[], environment: Environment, version: string): ParsedSettings | EarlyExit {
-  const removed = [
-    ...removedSettings.map((flag) => `--${flag}`).filter((flag) => args.some((arg) => arg.split('=')[0] === flag)),
-    ...removedSettings.map(environmentName).filter((variable) => cleanSetting(environment[variable] ?? '') !== ''),
-  ];
-  if (removed.length > 0)
-    return { type: 'mistake', message: `${removed.join(', ')} can no longer be set; remove ${removed.length > 1 ? 'them' : 'it'}.` };
   let printed = '';
   const command = declareCommand(version, (text) => {
     printed += text;

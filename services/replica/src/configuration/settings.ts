@@ -450,24 +450,6 @@ export const settings: ReadonlyMap<string, Setting> = new Map(
   Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group)),
 );
 
-/** The settings of 0.5.0 that no longer exist. They are rejected, so that nobody relies on a value that has no effect. */
-export const removedSettings: readonly string[] = [
-  'append-message-max-bytes',
-  'append-window-bytes',
-  'block-max-bytes',
-  'client-connection-streams-max',
-  'client-keepalive-ms',
-  'client-keepalive-timeout-ms',
-  'kubernetes-interval-ms',
-  'log-cache-bytes',
-  'peer-backlog-max-bytes',
-  'peer-keepalive-ms',
-  'peer-keepalive-timeout-ms',
-  'peer-redial-max-ms',
-  'quick-election-delay-max-ms',
-  'zookeeper-enforce-quota',
-];
-
 /** Returns the name of a setting's environment variable. */
 export function environmentName(flag: string): string {
   return `GROVE_${flag.toUpperCase().replaceAll('-', '_')}`;

@@ -2,7 +2,6 @@ import { randomInt } from 'node:crypto';
 import { GroveError } from '@grove/client';
 import { StateImporter } from '@grove/client/dist/state-importer';
 import type { ExportStep, ImportBatch, ImportChange } from '@grove/wire';
-import { causeOf } from '@grove/wire';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
 
@@ -97,8 +96,7 @@ export class ImportRun {
 /** Keeps the cluster's message, because the CLI's hints for these error codes are about client operations. */
 function explain(error: unknown): never {
   if (!(error instanceof GroveError)) throw error;
-  // A replica of version 0.5.0 names no cause, but sends the same fixed messages.
-  throw SUPERSEDED.includes(error.causeName || causeOf(error.detail)) ? new Superseded(error.detail) : new OperatorError(error.message);
+  throw SUPERSEDED.includes(error.causeName) ? new Superseded(error.detail) : new OperatorError(error.message);
 }
 
 function sizeOf(change: ImportChange): number {
