@@ -90,7 +90,8 @@ module.exports = {
       name: 'pure-imports-no-node',
       comment: 'Code that the simulator runs must get time, randomness, disk and network access through injected interfaces.',
       severity: 'error',
-      from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: notTests },
+      // The checksum comes from node:zlib, which does no I/O for it.
+      from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: [notTests, '^packages/storage/src/crc32c[.]ts$'] },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -7,7 +7,7 @@ const remedies = [
   { use: 'the methods of Uint8Array', names: /^Buffer\.(copy|compare|equals|includes|indexOf|lastIndexOf)$|^BufferConstructor\.compare$/ },
   { use: 'TextEncoder', names: /^Buffer\.write$|^BufferConstructor\.(byteLength|from)$/ },
   { use: 'URL.parse', names: /\.canParse$/ },
-  { use: 'an implementation in JavaScript', names: /\.(isAscii|isUtf8|crc32|timingSafeEqual)$/ },
+  { use: 'an implementation in JavaScript', names: /\.(isAscii|isUtf8|crc32c?|timingSafeEqual)$/ },
 ];
 
 /** @type {import('eslint').Rule.RuleModule} */

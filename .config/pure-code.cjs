@@ -19,7 +19,7 @@ exports.allowedImports = {
 };
 
 /** Libraries without I/O that pure packages may use. */
-exports.pureLibraries = ['protobufjs', '@exodus/bytes', '@noble/hashes', 'crc-32'];
+exports.pureLibraries = ['protobufjs', '@exodus/bytes', '@noble/hashes'];
 
 /** The part of the client that does no I/O. The rest of the client package implements the interfaces that this part depends on. */
 exports.pureClientFiles = 'packages/client/src/session/**/*.ts';

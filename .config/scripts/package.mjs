@@ -143,13 +143,14 @@ function importPath(from, to) {
 }
 
 function writeClientPackage() {
-  const { name, version, license, engines, dependencies } = rootPackage;
+  const { name, version, license, dependencies } = rootPackage;
   writeJson(join(clientTarget, 'package.json'), {
     name: `${name}-client`,
     version,
     description: 'The client of Grove, a distributed coordination service, without the server.',
     license,
-    engines,
+    // Only the replica needs a later version.
+    engines: { node: '>=26.1' },
     main: 'index.js',
     types: 'types/index.d.ts',
     exports: {

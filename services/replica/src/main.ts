@@ -5,10 +5,10 @@ import { openAllocator } from './process/allocator';
 import { setV8Flags } from './process/v8-flags';
 import { WORKER_ARGUMENT } from './workers/worker-protocol';
 
-// npm only warns about an unsupported version, on which the replica could not measure its free disk space.
+// npm only warns about an unsupported version, on which the replica would lack `zlib.crc32c`.
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 26 || (major === 26 && minor < 1)) {
-  process.stderr.write(`grove-replica: Node.js ${process.versions.node} is too old; install 26.1 or later, or use Grove's archive.\n`);
+if (major < 26 || (major === 26 && minor < 14)) {
+  process.stderr.write(`grove-replica: Node.js ${process.versions.node} is too old; install 26.14 or later, or use Grove's archive.\n`);
   process.exitCode = 2;
 } else {
   setV8Flags();

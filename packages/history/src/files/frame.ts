@@ -3,7 +3,6 @@ import { crc32 } from 'node:zlib';
 /**
  * The unit of all history files: CRC-32 of the rest (4 bytes), total length (4), format version (4), type (4), numeric fields (8 each) and a
  * payload. A frame's length is a multiple of 8, so that columns can be read in place. Numbers are in the machine's byte order.
- * The checksum is zlib's, because queries verify many megabytes and Node.js has no native CRC32C.
  */
 
 const FORMAT_VERSION = 1;
