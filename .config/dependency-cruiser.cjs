@@ -40,7 +40,7 @@ const everyPackage = [
 /** The replica's files that are not part of its core. A new file or directory belongs to the core unless it is listed here. */
 const replicaFeatures = [
   '^services/replica/src/(json|nodes-api|recipes|backup|recovery|history|kerberos|zookeeper|diagnostics|kubernetes)/',
-  '^services/replica/src/(features|json-thread|json-worker|native-base64|kerberos-thread|kerberos-worker|backup-program-path)[.]ts$',
+  '^services/replica/src/(features|json-thread|json-worker|kerberos-thread|kerberos-worker|backup-program-path)[.]ts$',
   '^services/replica/src/(backup|query|recovery)-program[.]ts$',
 ];
 /** The entry points that join the core and the features. */

@@ -54,7 +54,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
   );
 
   it.each([
-    ['kubernetes.default.svc', 'wanted'],
+    [host, 'wanted'],
     ['another.example', 'unknown'],
   ])('from a server whose certificate has only the name %s is %s', async (name, type) => {
     const named = await KubernetesApi.start({ replicas: 3, host, names: [name] });

@@ -45,6 +45,6 @@ function isInRange(address: string, range: string): boolean {
   return list.check(address, family);
 }
 
-export function withoutBrackets(host: string): string {
+function withoutBrackets(host: string): string {
   return host.replace(/^\[(.*)\]$/, '$1');
 }

@@ -1,4 +1,3 @@
-import './native-base64';
 import {
   createFileRegistry,
   fromBinary,

@@ -1,7 +1,6 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
-import { proxyFor, withoutBrackets } from '@grove/http2/dist/proxy-selection';
+import { proxyFor } from '@grove/http2/dist/proxy-selection';
 import { afterHandshake } from '@grove/http2/dist/tunnel-handshake';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpsProxyAgent } from 'https-proxy-agent';
@@ -97,13 +96,8 @@ class TunnelAgent extends HttpsProxyAgent<string> {
     Object.assign(this.connectOpts, { signal: timeout.signal });
     let status = 0;
     request.once('proxyConnect', ({ statusCode }: { readonly statusCode: number }) => (status = statusCode));
-    // If the host is an IP address, Node.js would check the certificate against the proxy's name.
-    const checks = {
-      checkServerIdentity: ((_name, certificate) =>
-        checkServerIdentity(withoutBrackets(options.host ?? ''), certificate)) as typeof checkServerIdentity,
-    };
     try {
-      const socket = await super.connect(request, { ...options, ...checks });
+      const socket = await super.connect(request, options);
       if (status === 200) return await afterHandshake(socket);
       throw refusal(status);
     } catch (error) {

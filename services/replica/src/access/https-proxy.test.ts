@@ -16,12 +16,12 @@ test.each([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const url = new URL(`https://${address}`);
-  const tunnel = await tunnelOptions(new URL(`http://${address}`), url, 100);
+  const tunnel = await tunnelOptions(new URL(`http://${address}`), 100);
   await expect(httpGet({ ...urlToHttpOptions(url), ...tunnel }, 100, 1_000)).rejects.toThrow();
   await once(server.close(), 'close');
 });
 
-test('a request gets its tunnel only after the TLS handshake, whose messages Node.js 24 would take for a stray response', async () => {
+test('a request gets its tunnel only after the TLS handshake, whose messages Node.js would take for a stray response', async () => {
   const authority = new TestAuthority('CN=issuer CA');
   const issuer = createTlsServer(authority.issue('CN=issuer', authority.cert, {}, ['127.0.0.1']), (_, response) => response.end());
   const proxy = createProxy().on('connect', (_, socket) => {
@@ -31,7 +31,7 @@ test('a request gets its tunnel only after the TLS handshake, whose messages Nod
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   const url = new URL(`https://${address}`);
-  const request = get(url, { ca: authority.cert, ...(await tunnelOptions(new URL(`http://${address}`), url, 30_000)) });
+  const request = get(url, { ca: authority.cert, ...(await tunnelOptions(new URL(`http://${address}`), 30_000)) });
   try {
     const [socket] = (await once(request, 'socket')) as [TLSSocket];
     expect(socket.authorized).toBe(true);

@@ -1,22 +1,15 @@
 import type { RequestOptions } from 'node:https';
-import { checkServerIdentity } from 'node:tls';
-import { withoutBrackets } from '@grove/http2/dist/proxy-selection';
 import { afterHandshake } from '@grove/http2/dist/tunnel-handshake';
 
 /**
  * Returns request options that tunnel the request through the proxy. The TLS connection is end-to-end, so the proxy cannot change the
  * response.
  */
-export async function tunnelOptions(proxy: URL, url: URL, timeoutMs: number): Promise<RequestOptions> {
+export async function tunnelOptions(proxy: URL, timeoutMs: number): Promise<RequestOptions> {
   const { HttpsProxyAgent } = await import('https-proxy-agent');
   // Give the proxy agent its own timeout, because the request's abort signal has no effect until the tunnel is established.
   const agent = new HttpsProxyAgent(proxy, { signal: AbortSignal.timeout(timeoutMs) });
   const connect = agent.connect.bind(agent);
   agent.connect = (request, options) => connect(request, options).then(afterHandshake);
-  return {
-    agent,
-    // Check the certificate against the URL's host explicitly. If the host is an IP address, Node.js would otherwise check the certificate
-    // against the proxy's name.
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(withoutBrackets(url.hostname), certificate),
-  };
+  return { agent };
 }

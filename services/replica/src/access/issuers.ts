@@ -5,7 +5,6 @@ import { urlToHttpOptions } from 'node:url';
 import { proxyFor, type Environment } from '@grove/http2/dist/proxy-selection';
 import { trustAnchors } from '@grove/http2';
 import { isSafeSource, parseKeySet, type TokenSettings } from '../configuration/access';
-import { apiServerIdentity } from '../connections/api-server-identity';
 import { httpGet } from '../connections/http-get';
 import { claimAt, hasMalformedParent, isClaimOmitted, isEmailVerified } from './claims';
 import { tunnelOptions } from './https-proxy';
@@ -85,9 +84,8 @@ function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubern
     refreshMs: REFRESH_MS.server,
     async load() {
       const token = await readFile(join(accountDir, 'token'), 'utf8');
-      const identity = apiServerIdentity(urlToHttpOptions(new URL(url)).hostname ?? '');
       const ca = trustAnchors(await readFile(join(accountDir, 'ca.crt')));
-      const options = { ...identity, ca, headers: { authorization: `Bearer ${token.trim()}` } };
+      const options = { ca, headers: { authorization: `Bearer ${token.trim()}` } };
       const getAsPod: Get = (address) => get(address, options);
       return { name: (await discover(url, getAsPod)).issuer, keys: parseKeySet(await getAsPod(`${url}/openid/v1/jwks`)) };
     },
@@ -112,7 +110,7 @@ async function getThroughProxy(url: string, environment: Environment): Promise<B
   const proxy = new URL(url).protocol === 'https:' ? proxyFor(new URL(url), environment) : null;
   if (proxy === null) return get(url);
   try {
-    return await get(url, await tunnelOptions(proxy, new URL(url), TIMEOUT_MS));
+    return await get(url, await tunnelOptions(proxy, TIMEOUT_MS));
   } catch (error) {
     throw new Error(
       `${(error as Error).message} (the request used the proxy ${proxy.host}; to bypass the proxy, add the issuer's host to NO_PROXY)`,

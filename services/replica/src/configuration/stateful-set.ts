@@ -23,7 +23,7 @@ export interface StatefulSet extends Options<'statefulSet'>, Tuning<'statefulSet
 }
 
 /** The in-cluster name of the Kubernetes API server. */
-export const API_SERVER_NAME = 'kubernetes.default.svc';
+const API_SERVER_NAME = 'kubernetes.default.svc';
 /** Maximum number of cluster members. Additional pods stay idle. */
 export const PODS_MAX = 9;
 /** Minimum number of pods that a joining replica contacts. If a cluster already exists, at least one of these pods is a member. */

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { trustAnchors } from '@grove/http2';
 import type { StatefulSet } from '../configuration/stateful-set';
-import { apiServerIdentity } from '../connections/api-server-identity';
 import { httpGet } from '../connections/http-get';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -41,7 +40,7 @@ export async function requestObject(
   const namespacePath = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}`;
   const path = resource === 'namespaces' ? namespacePath : `${namespacePath}/${resource}/${encodeURIComponent(name)}`;
   const headers = { authorization: `Bearer ${token}`, accept: 'application/json', 'content-type': 'application/merge-patch+json' };
-  const options = { ...api, ...apiServerIdentity(api.host), method: patch === undefined ? 'GET' : 'PATCH', path, ca, headers };
+  const options = { ...api, method: patch === undefined ? 'GET' : 'PATCH', path, ca, headers };
   try {
     const { code, body } = await httpGet(options, timeoutMs, BODY_BYTES_MAX, patch && JSON.stringify(patch));
     return { type: 'response', code, body: fieldsOf(parsed(body.toString())), namespace };
