@@ -75,12 +75,7 @@ export class SavedState {
 
   acl(path: string): readonly Acl[] {
     const number = this.tree.lookup(path)?.acl ?? 0;
-    let list = this.acls.get(number);
-    if (list === undefined) {
-      list = this.read({ type: 'getAcl', path })?.acl ?? [];
-      this.acls.set(number, list);
-    }
-    return list;
+    return this.acls.getOrInsertComputed(number, () => this.read({ type: 'getAcl', path })?.acl ?? []);
   }
 
   /** Returns the children in creation order. */

@@ -106,7 +106,7 @@ export async function newUser(name: string, password: string, { sasl = false } =
   return {
     name,
     id: randomBytes(8).toString('hex'),
-    password: [`$scrypt$ln=${ln},r=8,p=${p}`, ...[salt, hash].map((bytes) => bytes.toString('base64').replace(/=+$/, ''))].join('$'),
+    password: [`$scrypt$ln=${ln},r=8,p=${p}`, ...[salt, hash].map((bytes) => bytes.toBase64({ omitPadding: true }))].join('$'),
     ...(sasl && { sasl: createHash('md5').update(`${name}:${SASL_REALM}:${password}`).digest('hex') }),
   };
 }

@@ -19,8 +19,7 @@ export class RequestedWatches {
    */
   begin(type: WatchType, path: string): (isOrphaned: boolean) => void {
     const key = `${type} ${path}`;
-    const entry = this.byKey.get(key) ?? { outstanding: 0, isOrphaned: false };
-    this.byKey.set(key, entry);
+    const entry = this.byKey.getOrInsert(key, { outstanding: 0, isOrphaned: false });
     entry.outstanding += 1;
     return (isOrphaned) => {
       entry.isOrphaned ||= isOrphaned;

@@ -93,11 +93,7 @@ export class FollowCall implements QueueListener {
 
   private send(list: DetailedList): void {
     const { path, limit } = this.request;
-    let message = list.messages.get(limit);
-    if (message === undefined) {
-      message = encodeList(path, limit, list);
-      list.messages.set(limit, message);
-    }
+    const message = list.messages.getOrInsertComputed(limit, () => encodeList(path, limit, list));
     this.sentMs = this.deps.ports.clock.nowMs();
     this.gapMs = Math.max(SEND_INTERVAL_MS_MIN, list.children.length / HOLDERS_PER_MS);
     this.sink.send(message);

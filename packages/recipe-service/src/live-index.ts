@@ -191,8 +191,10 @@ export class LiveIndexes<I extends Index> {
   ) {}
 
   use<T>(path: string, zxid: number, body: (live: LiveIndex<I>) => Task<T>): Task<T> {
-    const live = this.byPath.get(path) ?? new LiveIndex(this.ports, path, this.create(path), () => this.byPath.delete(path));
-    this.byPath.set(path, live);
+    const live = this.byPath.getOrInsertComputed(
+      path,
+      () => new LiveIndex(this.ports, path, this.create(path), () => this.byPath.delete(path)),
+    );
     return live.use(zxid, () => body(live));
   }
 }

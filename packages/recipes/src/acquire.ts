@@ -184,8 +184,7 @@ class AcquireAttempt {
   private async waitForPermit(znode: string, earlier: ChildrenOptions): Promise<void> {
     const sequenceOf = (path: string): number => parseLockNode(path)?.sequence ?? NaN;
     let [deleted, ahead] = [0, Infinity];
-    let wake = (): void => undefined;
-    const change = new Promise<void>((resolve) => (wake = resolve));
+    const { promise: change, resolve: wake } = Promise.withResolvers<void>();
     const watch = await this.guarded(
       this.client.addWatch(
         this.path,

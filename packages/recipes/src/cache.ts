@@ -111,8 +111,7 @@ export class Cache implements AsyncDisposable {
     const deadline = new Deadline(this.path, options);
     let stop = (): void => undefined;
     // Calling `end` settles the inner promises after a timeout, so that they remove their abort listeners.
-    let end = (): void => undefined;
-    const ended = new Promise<void>((resolve) => (end = resolve));
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     try {
       if (deadline.isImmediate) throw deadline.timeoutError();
       const matched = new Promise<void>((resolve, reject) => {

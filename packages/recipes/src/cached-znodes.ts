@@ -103,11 +103,7 @@ export class CachedZnodes {
     const { length } = this.lastParent;
     if (path[length] !== '/' || !path.startsWith(this.lastParent) || path.includes('/', length + 1)) this.lastParent = parentOf(path);
     const parent = this.lastParent;
-    let siblings = this.byParent.get(parent);
-    if (siblings === undefined) {
-      siblings = new Siblings();
-      this.byParent.set(parent, siblings);
-    }
+    const siblings = this.byParent.getOrInsertComputed(parent, () => new Siblings());
     siblings.put(znode, previous);
     return { path, znode, previous };
   }

@@ -133,8 +133,7 @@ export interface WatchedRead {
  * deleted. `onDenied` is called if the session loses READ permission on the znode.
  */
 export async function readAndWatch(client: GroveClient, path: string, onDenied?: () => void): Promise<WatchedRead> {
-  let resolveChanged: (type: WatchEventType) => void = () => undefined;
-  const changed = new Promise<WatchEventType>((resolve) => (resolveChanged = resolve));
+  const { promise: changed, resolve: resolveChanged } = Promise.withResolvers<WatchEventType>();
   const change = (type: WatchEventType): void => {
     stop();
     resolveChanged(type);
@@ -159,8 +158,7 @@ const watched = new WeakMap<GroveClient, Map<string, Set<Waiter>>>();
  * session share one watch, and a waiter is removed when its `signal` is aborted, so repeated timeouts do not leak memory.
  */
 export function nextChange(client: GroveClient, path: string, signal: AbortSignal): Promise<WatchEventType> {
-  const paths = watched.get(client) ?? new Map<string, Set<Waiter>>();
-  watched.set(client, paths);
+  const paths = watched.getOrInsertComputed(client, () => new Map<string, Set<Waiter>>());
   return new Promise((resolve, reject) => {
     const waiter: Waiter = (type, error) => {
       signal.removeEventListener('abort', leave);

@@ -85,7 +85,7 @@ class Converter {
     const { details } = fromBinary(type, status) as unknown as { details: readonly { typeUrl: string; value: Uint8Array }[] };
     return details.map(({ typeUrl, value }) => {
       const name = typeUrl.slice(typeUrl.lastIndexOf('/') + 1);
-      const text = Buffer.from(value).toString('base64').replace(/=+$/, '');
+      const text = value.toBase64({ omitPadding: true });
       const known = this.registry.getMessage(name);
       return { type: name, value: text, ...(known === undefined ? {} : { debug: toJson(known, fromBinary(known, value), jsonOptions) }) };
     });

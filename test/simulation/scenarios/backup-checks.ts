@@ -2,7 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import { readBackupStream } from '@grove/backup';
 import { BackupReader, readState, verifyTimeline, type Catalog, type Moment, type PastState } from '@grove/continuous-backup';
 import { UnrecoverableError } from '@grove/continuous-backup/dist/reading/past-state';
-import { StorageError, collect } from '@grove/continuous-backup/dist/storage/object-storage';
+import { StorageError } from '@grove/continuous-backup/dist/storage/object-storage';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReferenceTimeline } from './backup-reference';
 import { invertBits, type SimulatedBucket } from './backup-storage';
@@ -77,8 +77,10 @@ export class BackupChecks {
   async find(timeline: ReferenceTimeline, pattern: RegExp): Promise<string | null> {
     for (const [key, stored] of [...this.bucket.objects]) {
       if (!key.startsWith(`${timeline.name}/`) || key.includes('/heads/')) continue;
-      const bytes = Buffer.concat(key.endsWith('.age') ? await collect(invertBits([stored])) : [stored]);
-      const pieces = key.includes('/logs/') ? [gunzipSync(bytes)] : await collect((await readBackupStream(key, once(bytes))).chunks);
+      const bytes = Buffer.concat(key.endsWith('.age') ? await Array.fromAsync(invertBits([stored])) : [stored]);
+      const pieces = key.includes('/logs/')
+        ? [gunzipSync(bytes)]
+        : await Array.fromAsync((await readBackupStream(key, once(bytes))).chunks);
       if (pattern.test(Buffer.concat(pieces).toString('latin1'))) return key;
     }
     return null;

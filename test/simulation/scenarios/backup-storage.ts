@@ -1,4 +1,4 @@
-import { MissingObjectError, StorageError, collect } from '@grove/continuous-backup/dist/storage/object-storage';
+import { MissingObjectError, StorageError } from '@grove/continuous-backup/dist/storage/object-storage';
 import type { ObjectStorage } from '@grove/continuous-backup/dist/storage/object-storage';
 import type { SeededRandom } from '@grove/test-kit';
 import type { EventOwner } from '../environment/event-queue';
@@ -39,7 +39,7 @@ export class SimulatedBucket {
         }
       },
       put: async (key, body) => {
-        const bytes = body instanceof Uint8Array ? body : Buffer.concat(await collect(body));
+        const bytes = body instanceof Uint8Array ? body : Buffer.concat(await Array.fromAsync(body));
         if (key.includes('/heads/')) this.noteHeadWrite(key);
         await request(() => objects.set(key, bytes));
       },

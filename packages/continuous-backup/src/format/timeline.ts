@@ -4,7 +4,7 @@ import type { BackupHeader } from '@grove/backup';
 import type { Block } from '@grove/raft';
 import type { SnapshotLoader, Tree } from '@grove/tree';
 import { SettingError } from '../storage/location';
-import { MissingObjectError, ObjectError, StorageError, WrongIdentityError, collect, messageOf } from '../storage/object-storage';
+import { MissingObjectError, ObjectError, StorageError, WrongIdentityError, messageOf } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 import type { Cipher } from './encryption';
 import { decodeHead, encodeHead } from './head-codec';
@@ -47,7 +47,7 @@ export class Timeline {
 
   /** Lists the snapshots, oldest first. */
   async snapshots(): Promise<SnapshotObject[]> {
-    return (await collect(this.names(SNAPSHOTS))).flatMap((name) => parseSnapshotName(name) ?? []);
+    return (await Array.fromAsync(this.names(SNAPSHOTS))).flatMap((name) => parseSnapshotName(name) ?? []);
   }
 
   /**
@@ -70,12 +70,12 @@ export class Timeline {
   async head(): Promise<{ readonly head: Head | null; readonly faults: readonly ObjectError[] }> {
     const heads: Head[] = [];
     const faults: ObjectError[] = [];
-    const names = new Set(await collect(this.names(HEADS)));
+    const names = new Set(await Array.fromAsync(this.names(HEADS)));
     for (const name of names) {
       const key = HEADS + name;
       if (key !== headKey(leadingNumber(name))) continue;
       try {
-        heads.push(decodeHead(Buffer.concat(await collect(this.read(key))), this.fullKey(key), this.urlOf(key)));
+        heads.push(decodeHead(Buffer.concat(await Array.fromAsync(this.read(key))), this.fullKey(key), this.urlOf(key)));
       } catch (error) {
         if (!(error instanceof ObjectError)) throw error;
         // A leader deletes the heads of earlier terms after it has written its own, which the listing may have missed.
@@ -95,12 +95,12 @@ export class Timeline {
   async writeLog(object: LogObject, blocks: readonly Uint8Array[]): Promise<void> {
     const key = this.fullKey(object.key);
     const encoded = await encodeLog(key, blocks);
-    await this.storage.put(key, this.cipher === null ? encoded : Buffer.concat(await collect(this.cipher([encoded]))));
+    await this.storage.put(key, this.cipher === null ? encoded : Buffer.concat(await Array.fromAsync(this.cipher([encoded]))));
   }
 
   async readLog(object: LogObject): Promise<Block[]> {
     const { key } = object;
-    return decodeLog(Buffer.concat(await collect(this.read(key))), this.fullKey(key), object, this.urlOf(key));
+    return decodeLog(Buffer.concat(await Array.fromAsync(this.read(key))), this.fullKey(key), object, this.urlOf(key));
   }
 
   /** Returns the uncompressed size. If `chunks` throws, no object is created. */

@@ -9,7 +9,7 @@ import { SNAPSHOTS, clusterIdOf } from '../format/object-names';
 import { Timeline } from '../format/timeline';
 import { locationText } from '../storage/location';
 import type { Location, S3Options } from '../storage/location';
-import { collect, messageOf } from '../storage/object-storage';
+import { messageOf } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 import { openStorage } from '../storage/open-storage';
 import { readCatalog } from './catalog';
@@ -59,7 +59,7 @@ export class BackupReader {
 
   /** Selects the timeline `only`, or all timelines if it is null. Returns null if there is no such timeline. */
   static async over(storage: ObjectStorage, decrypter: Cipher | null, only: string | null): Promise<BackupReader | null> {
-    const names = await collect(storage.list(''));
+    const names = await Array.fromAsync(storage.list(''));
     // A skipped timeline may be the newest one.
     const [renamed] = only === null ? await findRenamedTimelines(storage, names) : [];
     if (renamed !== undefined)
@@ -146,7 +146,7 @@ export class BackupReader {
 
 /** Completes the error message for a location without a timeline. */
 async function describeOtherContent(storage: ObjectStorage, only: string | null): Promise<string> {
-  const names = only === null ? await collect(storage.list('')) : [];
+  const names = only === null ? await Array.fromAsync(storage.list('')) : [];
   if (names.some((name) => `${name}/` === SNAPSHOTS)) return `is a renamed timeline; ${KEEP_NAME}`;
   const file = names.filter((name) => name.endsWith('.backup')).at(-1);
   if (file !== undefined) return `contains backup files, not a continuous backup; name one file, such as ${storage.urlOf(file)}`;

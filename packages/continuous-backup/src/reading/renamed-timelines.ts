@@ -1,5 +1,5 @@
 import { HEADS, LOGS, SNAPSHOTS, clusterIdOf, parseSnapshotName } from '../format/object-names';
-import { StorageError, collect } from '../storage/object-storage';
+import { StorageError } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 
 /** A timeline under a name that readers do not accept. */
@@ -79,9 +79,9 @@ async function listIfAllowed(storage: ObjectStorage, prefix: string, limit = Inf
 
 /** Returns the timeline that the newest head in a directory was written for, and its last zxid. Returns null if that is unreadable. */
 async function newestHead(storage: ObjectStorage, name: string): Promise<{ readonly timeline: string; readonly index: number } | null> {
-  const head = (await collect(storage.list(`${name}/${HEADS}`))).filter((each) => each.endsWith('.json')).at(-1);
+  const head = (await Array.fromAsync(storage.list(`${name}/${HEADS}`))).filter((each) => each.endsWith('.json')).at(-1);
   if (head === undefined) return null;
-  const text = Buffer.concat(await collect(storage.get(`${name}/${HEADS}${head}`))).toString();
+  const text = Buffer.concat(await Array.fromAsync(storage.get(`${name}/${HEADS}${head}`))).toString();
   const [, timeline = '', index] = /"key":"([^/"]+)\/.*"index":(\d+)/.exec(text) ?? [];
   return clusterIdOf(timeline) === null ? null : { timeline, index: Number(index) };
 }

@@ -1,7 +1,6 @@
 import { HEADS, LOGS, SNAPSHOTS, leadingNumber } from '../format/object-names';
 import type { SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
-import { collect } from '../storage/object-storage';
 
 const SNAPSHOT_INTERVAL_MS_MAX = 6 * 3_600_000;
 /** If the newest snapshot is corrupted, the one before it and the log still reach the newest moment. */
@@ -39,7 +38,7 @@ export async function prune(timeline: Timeline, retentionMs: number): Promise<vo
   // This also deletes the temporary files of interrupted uploads.
   await deleteBelow(timeline, SNAPSHOTS, oldest.index);
   await deleteBelow(timeline, LOGS, oldest.index + 1);
-  const terms = (await collect(timeline.names(HEADS))).filter((name) => /^\d+\.json$/.test(name)).map(leadingNumber);
+  const terms = (await Array.fromAsync(timeline.names(HEADS))).filter((name) => /^\d+\.json$/.test(name)).map(leadingNumber);
   await deleteBelow(timeline, HEADS, terms.at(-1) ?? 0);
   await deleteCovered(timeline, (snapshots.at(-2) ?? oldest).index);
 }

@@ -1,6 +1,6 @@
 import { DirectoryStorage } from './directory-storage';
 import { GuardedStorage } from './guarded-storage';
-import { StalledError, collect } from './object-storage';
+import { StalledError } from './object-storage';
 
 const never = new Promise<never>(() => undefined);
 
@@ -23,7 +23,7 @@ const storage = new GuardedStorage(new HungStorage('/backup'), 10);
 
 test('a request that hangs fails, also in the middle of an object', async () => {
   await expect(storage.put('a', new Uint8Array(1))).rejects.toThrow(StalledError);
-  await expect(collect(storage.get('a'))).rejects.toThrow('cannot read /backup/a: the storage has not responded');
+  await expect(Array.fromAsync(storage.get('a'))).rejects.toThrow('cannot read /backup/a: the storage has not responded');
 });
 
 test('a failure names the object and the remedy', async () => {

@@ -1,4 +1,4 @@
-import { MissingObjectError, collect } from './object-storage';
+import { MissingObjectError } from './object-storage';
 import type { ObjectStorage } from './object-storage';
 
 /** Returns a storage that keeps its objects in `objects`. */
@@ -10,7 +10,7 @@ export function memoryStorage(objects = new Map<string, Uint8Array>()): ObjectSt
       yield* await Promise.resolve(names.filter((name) => name > after).sort());
     },
     put: async (key, body) => {
-      objects.set(key, body instanceof Uint8Array ? body : Buffer.concat(await collect(body)));
+      objects.set(key, body instanceof Uint8Array ? body : Buffer.concat(await Array.fromAsync(body)));
     },
     async *get(key) {
       const bytes = objects.get(key);

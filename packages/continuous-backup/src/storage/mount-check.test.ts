@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DirectoryStorage } from './directory-storage';
 import { MountCheck } from './mount-check';
-import { collect } from './object-storage';
 
 const DATA = Buffer.from('data');
 
@@ -35,7 +34,7 @@ test.each(['', 'a/b'])('nothing is written to %j in a mount point after it is un
   mkdirSync(mountPoint);
   for (const storage of [running, await start(root)]) {
     await expect(storage.put('t/a', DATA)).rejects.toThrow('is not mounted');
-    await expect(collect(storage.list('t/'))).rejects.toThrow(`by creating ${join(root, '.grove-backup')}`);
+    await expect(Array.fromAsync(storage.list('t/'))).rejects.toThrow(`by creating ${join(root, '.grove-backup')}`);
   }
   expect(readdirSync(mountPoint)).toEqual([]);
   renameSync(`${mountPoint}.away`, mountPoint);

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FakeS3 } from './fake-s3.testkit';
-import { collect } from './object-storage';
 import type { ObjectStorage } from './object-storage';
 import { openS3Storage } from './s3-storage';
 
@@ -49,7 +48,7 @@ function open(role: 'reader' | 'writer', { bucket = 'backups', endpoint = s3.end
   return storage;
 }
 
-const read = async (storage: ObjectStorage, key: string): Promise<Buffer> => Buffer.concat(await collect(storage.get(key)));
+const read = async (storage: ObjectStorage, key: string): Promise<Buffer> => Buffer.concat(await Array.fromAsync(storage.get(key)));
 const storedKeys = (): string[] => s3.stored.map(({ key, body }) => (body === null ? `${key} (marker)` : key)).sort();
 
 async function until(isDone: () => boolean): Promise<void> {
@@ -57,7 +56,7 @@ async function until(isDone: () => boolean): Promise<void> {
 }
 
 test('an endpoint that contains the bucket, or has the wrong scheme, is named as the mistake', async () => {
-  const list = (endpoint: string): Promise<string[]> => collect(open('writer', { endpoint }).list(''));
+  const list = (endpoint: string): Promise<string[]> => Array.fromAsync(open('writer', { endpoint }).list(''));
   await expect(list(`${s3.endpoint}/backups`)).rejects.toThrow(`the S3 endpoint contains the bucket; use ${s3.endpoint}`);
   await expect(list(s3.endpoint.replace('http', 'https'))).rejects.toThrow('the server does not use TLS; use http://');
 });
@@ -81,7 +80,7 @@ describe('a versioned bucket', () => {
     s3.deniesVersions = true;
     const storage = open('writer');
     for (const key of ['t/a', 't/b']) await storage.put(key, DATA).then(() => storage.delete(key));
-    expect(await collect(storage.list('t/'))).toEqual([]);
+    expect(await Array.fromAsync(storage.list('t/'))).toEqual([]);
     expect(warnings).toEqual([expect.stringMatching(/^s3:\/\/backups\/p\/t\/a: .*s3:ListBucketVersions and s3:DeleteObjectVersion/)]);
   });
 
@@ -94,7 +93,7 @@ describe('a versioned bucket', () => {
     await storage.put('t/large', Readable.from([large]));
     expect((await read(storage, 't/large')).equals(large)).toBe(true);
     await storage.delete('t/small');
-    expect(await collect(storage.list('t/'))).toEqual(['large', 'streamed']);
+    expect(await Array.fromAsync(storage.list('t/'))).toEqual(['large', 'streamed']);
     expect(warnings).toEqual([expect.stringMatching(/t\/small: .*protected by object lock; Grove deletes it after its lock has expired/)]);
   });
 
@@ -156,8 +155,8 @@ test.each([
   s3.pageSize = 2;
   const storage = open('writer', { bucket });
   for (const name of ['2', '5', '1', '4/a', '4/b', '3']) await storage.put(`t/${name}`, DATA);
-  expect(await collect(storage.list('t/'))).toEqual(['1', '2', '3', '4', '5']);
-  expect(await collect(storage.list('t/', '2'))).toEqual(['3', '4', '5']);
+  expect(await Array.fromAsync(storage.list('t/'))).toEqual(['1', '2', '3', '4', '5']);
+  expect(await Array.fromAsync(storage.list('t/', '2'))).toEqual(['3', '4', '5']);
 });
 
 describe('a reader', () => {
@@ -166,7 +165,7 @@ describe('a reader', () => {
   test('lists through resets and repeated 503', async () => {
     s3.add('p/a', DATA);
     s3.faults.push('reset', 'unavailable', 'unavailable', 'reset in body');
-    expect(await collect(open('reader').list(''))).toEqual(['a']);
+    expect(await Array.fromAsync(open('reader').list(''))).toEqual(['a']);
   });
 
   test('resumes a download that is interrupted repeatedly', async () => {
@@ -191,7 +190,7 @@ describe('a reader', () => {
     await expect(read(storage, 'a')).rejects.toThrow('s3://backups/p/a is missing');
     expect(s3.statuses).toEqual([404]);
     s3.faults.push(...Array<'unavailable'>(100).fill('unavailable'));
-    const listing = collect(storage.list(''));
+    const listing = Array.fromAsync(storage.list(''));
     await until(() => s3.statuses.includes(503));
     storage.close();
     const sent = s3.statuses.length;

@@ -5,7 +5,7 @@ import type { GetObjectCommandOutput, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { GuardedStorage } from './guarded-storage';
 import type { S3Options } from './location';
-import { MissingObjectError, collect } from './object-storage';
+import { MissingObjectError } from './object-storage';
 import type { ObjectBody, ObjectStorage } from './object-storage';
 import { createClient, isDirectoryBucket } from './s3-client';
 import { Attempts, S3Retries } from './s3-retries';
@@ -95,7 +95,7 @@ class S3Storage implements ObjectStorage {
       const body = response.Body as AsyncIterable<Uint8Array>;
       const size: number = first.ContentLength ?? Infinity;
       try {
-        for await (const piece of size <= SMALL_OBJECT_BYTES ? await collect(body) : body) {
+        for await (const piece of size <= SMALL_OBJECT_BYTES ? await Array.fromAsync(body) : body) {
           offset += piece.length;
           attempts = null;
           yield piece;

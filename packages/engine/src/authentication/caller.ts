@@ -16,7 +16,6 @@ const DIGEST_BYTES = 7 + 1 + 28;
 const CONNECTION_SCHEMES = ['ip:', 'x509:', KEY_MARKER_PREFIX];
 const NO_IDENTITIES: readonly string[] = [];
 const COLON = 0x3a;
-const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 /** The ways to authenticate as the superuser. An empty string disables the corresponding method. */
 export interface SuperuserOptions {
@@ -77,7 +76,7 @@ export class CallerIdentities {
       return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
     const user = userOf(credential.credential, takesAnyDigest);
     if (user === null) return authFailure('a digest credential must be `user:password` in UTF-8');
-    const identity = `digest:${user}:${base64(sha1(credential.credential))}`;
+    const identity = `digest:${user}:${sha1(credential.credential).toBase64()}`;
     if (identity !== this.superDigest) return { ok: true, identities: [identity] };
     this.superuserPasswordBytes = credential.credential.length - credential.credential.indexOf(COLON) - 1;
     return { ok: true, identities: [identity, SUPER_IDENTITY] };
@@ -115,17 +114,4 @@ function userOf(credential: Uint8Array, takesAny: boolean): string | null {
   if (colon < (takesAny ? 0 : 1)) return null;
   const userBytes = credential.includes(COLON) ? credential.indexOf(COLON) : credential.length;
   return userBytes + DIGEST_BYTES > IDENTITY_BYTES_MAX ? null : text.slice(0, colon);
-}
-
-/** Encodes padded base64, the format of ZooKeeper's digests. */
-function base64(bytes: Uint8Array): string {
-  let text = '';
-  for (let index = 0; index < bytes.length; index += 3) {
-    const [first = 0, second = 0, third = 0] = bytes.subarray(index, index + 3);
-    const bits = (first << 16) | (second << 8) | third;
-    const left = bytes.length - index;
-    text += BASE64.charAt(bits >> 18) + BASE64.charAt((bits >> 12) & 63);
-    text += (left > 1 ? BASE64.charAt((bits >> 6) & 63) : '=') + (left > 2 ? BASE64.charAt(bits & 63) : '=');
-  }
-  return text;
 }

@@ -87,11 +87,7 @@ export class SessionCounts {
   }
 
   private add(name: string): Holder {
-    let holder = this.holders.get(name);
-    if (holder === undefined) {
-      holder = { name, sessions: 0 };
-      this.holders.set(name, holder);
-    }
+    const holder = this.holders.getOrInsertComputed(name, () => ({ name, sessions: 0 }));
     holder.sessions += 1;
     if (holder.sessions * 2 > this.context.options.maxSessions) this.dominant = holder;
     return holder;

@@ -133,12 +133,7 @@ export class SessionExpiry {
   }
 
   private bucketOf(bucket: number): Set<number> {
-    let ids = this.buckets.get(bucket);
-    if (ids === undefined) {
-      ids = new Set();
-      this.buckets.set(bucket, ids);
-    }
-    return ids;
+    return this.buckets.getOrInsertComputed(bucket, () => new Set());
   }
 }
 

@@ -36,8 +36,7 @@ type Done = (error: Error | null, recovered: Recovered | null) => void;
 
 /** Creates an incarnation ID, which identifies a data directory, from the current time and random bytes. */
 export function newIncarnation(ports: EnginePorts): string {
-  const random = [...ports.random.bytes(8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
-  return `${Math.max(0, Math.floor(ports.clock.wallMs())).toString(36)}-${random}`;
+  return `${Math.max(0, Math.floor(ports.clock.wallMs())).toString(36)}-${ports.random.bytes(8).toHex()}`;
 }
 
 const BOOTS_PER_MS = 1000;

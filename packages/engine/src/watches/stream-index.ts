@@ -41,9 +41,7 @@ export class StreamIndex {
 
   private tableOf({ mirror }: WatchStream): WatchTable<WatchStream> {
     const level = mirror !== null && mirror.levelMax <= LEVELS_MAX ? mirror.levelMax : Infinity;
-    const table = this.tables.get(level) ?? new WatchTable<WatchStream>();
-    this.tables.set(level, table);
-    return table;
+    return this.tables.getOrInsertComputed(level, () => new WatchTable<WatchStream>());
   }
 
   /** Matches the changes since the last call. */

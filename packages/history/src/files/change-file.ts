@@ -54,10 +54,6 @@ export function decodeSummary(bytes: Uint8Array): Span | null {
   return frame?.type === FrameType.summary ? fieldsOf(frame, SPAN_FIELDS) : null;
 }
 
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
-}
-
 function isAllZero(column: Int32Array): boolean {
   let bits = 0;
   for (let i = 0; i < column.length; i += 1) bits |= column[i] ?? 0;
@@ -76,8 +72,8 @@ export function encodeBatch(changes: RecordedChanges): { readonly span: Span; re
     logBytes,
   };
   const tables: Tables = {
-    acls: changes.acls.map(base64),
-    literals: Object.fromEntries([...changes.literals].map(([index, data]) => [index, base64(data)])),
+    acls: changes.acls.map((acl) => acl.toBase64()),
+    literals: Object.fromEntries([...changes.literals].map(([index, data]) => [index, data.toBase64()])),
     sessions: changes.sessions.map(({ sessionId, fromZxid, identities }) => [sessionId, fromZxid, identities]),
   };
   const tableText = Buffer.from(JSON.stringify(tables));
@@ -189,12 +185,7 @@ export class StoredBatch implements ChangeBatch, BlockTable {
   }
 
   aclOf(id: number): Uint8Array {
-    let acl = this.decodedAcls.get(id);
-    if (acl === undefined) {
-      acl = new Uint8Array(Buffer.from(this.tables.acls[id - 1] ?? '', 'base64'));
-      this.decodedAcls.set(id, acl);
-    }
-    return acl;
+    return this.decodedAcls.getOrInsertComputed(id, () => Uint8Array.fromBase64(this.tables.acls[id - 1] ?? ''));
   }
 
   timeOf(zxid: number): number {
@@ -203,7 +194,7 @@ export class StoredBatch implements ChangeBatch, BlockTable {
 
   literalData(i: number): Uint8Array | null {
     const text = this.tables.literals[i];
-    return text === undefined ? null : new Uint8Array(Buffer.from(text, 'base64'));
+    return text === undefined ? null : Uint8Array.fromBase64(text);
   }
 
   identitiesOf(sessionId: number, zxid: number): readonly string[] | null {

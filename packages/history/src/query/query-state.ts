@@ -82,12 +82,7 @@ export class QueryState {
   /** Returns the query's ID for an ACL of the current batch. */
   aclOf(batch: ChangeBatch, id = 0): number {
     if (id === 0) return 0;
-    let acl = this.batchAcls.get(id);
-    if (acl === undefined) {
-      acl = this.internAcl(batch.aclOf(id));
-      this.batchAcls.set(id, acl);
-    }
-    return acl;
+    return this.batchAcls.getOrInsertComputed(id, () => this.internAcl(batch.aclOf(id)));
   }
 
   internAcl(encoded: Uint8Array): number {

@@ -39,12 +39,8 @@ export class FileReader {
     const { signal } = this;
     if (signal === undefined) return call();
     signal.throwIfAborted();
-    let abort = (): void => undefined;
-    const aborted = new Promise<never>((_, reject) => {
-      abort = () => {
-        reject(signal.reason as Error);
-      };
-    });
+    const { promise: aborted, reject } = Promise.withResolvers<never>();
+    const abort = (): void => reject(signal.reason);
     signal.addEventListener('abort', abort);
     try {
       return await Promise.race([call(), aborted]);

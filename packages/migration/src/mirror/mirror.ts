@@ -80,13 +80,8 @@ export class Mirror {
 
   /** Compares only the given znodes. The shallowest are compared first, because a parent must exist before its child can be created. */
   async compare(paths: ReadonlySet<string>): Promise<void> {
-    const byDepth = new Map<number, Task[]>();
-    for (const path of paths) {
-      const depth = path.split('/').length;
-      const tasks = byDepth.get(depth) ?? [];
-      tasks.push({ path, isNew: false, isDeep: false, tries: 0 });
-      byDepth.set(depth, tasks);
-    }
+    const tasks = [...paths].map((path): Task => ({ path, isNew: false, isDeep: false, tries: 0 }));
+    const byDepth = Map.groupBy(tasks, ({ path }) => path.split('/').length);
     for (const depth of [...byDepth.keys()].sort((a, b) => a - b)) await this.work(byDepth.get(depth) ?? []);
   }
 

@@ -106,9 +106,7 @@ export class TargetWriter {
 
   /** Tries to extend the ACL of a znode that existed before this run, which requires the admin permission. */
   private unlock(path: string): Promise<void> {
-    const running = this.unlocking.get(path) ?? this.extendAcl(path).finally(() => this.unlocking.delete(path));
-    this.unlocking.set(path, running);
-    return running;
+    return this.unlocking.getOrInsertComputed(path, () => this.extendAcl(path).finally(() => this.unlocking.delete(path)));
   }
 
   private async extendAcl(path: string): Promise<void> {

@@ -13,14 +13,10 @@ export class AclTable {
   private readonly numbers = new Map<string, number>();
 
   numberOf(encoded: Uint8Array): number {
-    const key = keyOf(encoded);
-    let number = this.numbers.get(key);
-    if (number === undefined) {
+    return this.numbers.getOrInsertComputed(keyOf(encoded), () => {
       const acl = decodeAcl(encoded);
-      number = isOpen(acl) ? OPEN_ACL : this.acls.push(acl) - 1;
-      this.numbers.set(key, number);
-    }
-    return number;
+      return isOpen(acl) ? OPEN_ACL : this.acls.push(acl) - 1;
+    });
   }
 
   /** Returns an empty list for the open ACL. */

@@ -133,9 +133,7 @@ export class ByteArena {
       // Skip slabs that are still being filled for the first time.
       if (slab === undefined || !slab.listed || slab.fresh + slab.blockBytes <= SLAB_BYTES) continue;
       if (slab.used * slab.blockBytes > SLAB_BYTES * EVACUATE_USAGE_MAX) continue;
-      const ofClass = sparse.get(slab.sizeClass);
-      if (ofClass === undefined) sparse.set(slab.sizeClass, [slab]);
-      else ofClass.push(slab);
+      sparse.getOrInsert(slab.sizeClass, []).push(slab);
     }
     const chosen = [...sparse.values()].filter((slabs) => slabs.length >= EVACUATE_SLABS_MIN).flat();
     chosen.sort((a, b) => a.used * a.blockBytes - b.used * b.blockBytes);

@@ -78,7 +78,7 @@ export class AclRequest {
   equals(id: number): boolean {
     if (this.open || id === 0) return this.open && id === 0;
     const stored = new Set(this.acls.entries(id).map(({ rights, identity }) => `${rights} ${identity}`));
-    return stored.size === this.seen.size && [...stored].every((entry) => this.seen.has(entry));
+    return stored.size === this.seen.size && stored.isSubsetOf(this.seen);
   }
 
   /** Returns the ID of the parsed ACL and increments its reference count. */

@@ -43,9 +43,9 @@ export class Policy {
     this.admitsAnonymous = document.anonymous;
     this.users = new Map(document.users.map((user) => [user.name, user]));
     this.revokedKeys = new Set(document.revoked?.map(({ key }) => KEY_MARKER_PREFIX + key));
-    for (const { name, members } of document.roles) for (const member of members) append(this.rolesOf, member, `role:${name}`);
+    for (const { name, members } of document.roles) for (const member of members) this.rolesOf.getOrInsert(member, []).push(`role:${name}`);
     for (const { path, who, allow, deny } of document.rules) {
-      append(this.rulesOf, who, { pathIndex: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
+      this.rulesOf.getOrInsert(who, []).push({ pathIndex: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
     }
     const named = new Set([...this.rolesOf.keys(), ...this.rulesOf.keys()]);
     this.blocks = [...named].flatMap((subject) => (subject.startsWith('ip:') ? (parseAnyIdentity(subject) ?? []) : []));
@@ -133,10 +133,4 @@ function validatePolicy({ users, roles, rules, revoked }: AccessPolicy, featureL
   return admins.some((subject) => /^(world|auth|ip):/.test(subject))
     ? `the role ${ADMIN_ROLE} cannot have members with the world, auth or ip scheme`
     : null;
-}
-
-function append<Value>(lists: Map<string, Value[]>, key: string, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

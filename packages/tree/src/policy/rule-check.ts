@@ -114,8 +114,7 @@ export class RuleCheck {
       columns.getNumber(one, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
       columns.get(one, Field.createOrdinal) - columns.get(other, Field.createOrdinal);
     this.remainingVisible ??= new Map();
-    const remaining = this.remainingVisible.get(parent) ?? this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
-    this.remainingVisible.set(parent, remaining);
+    const remaining = this.remainingVisible.getOrInsertComputed(parent, () => this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge));
     let next = remaining.at(-1);
     for (; next !== undefined && byAge(next, hidden) > 0; next = remaining.at(-1)) remaining.pop();
     return next ?? 0;

@@ -14,12 +14,7 @@ export class QuotaPaths {
   add(path: string): void {
     let node = this.top;
     for (const component of componentsOf(path)) {
-      let next = node.below.get(component);
-      if (next === undefined) {
-        next = { isQuota: false, below: new Map() };
-        node.below.set(component, next);
-      }
-      node = next;
+      node = node.below.getOrInsertComputed(component, () => ({ isQuota: false, below: new Map() }));
     }
     node.isQuota = true;
   }

@@ -290,13 +290,7 @@ export class QuotaTable {
       this.root = entry;
       return;
     }
-    const hash = hashOf(root.bytes);
-    const equal = this.byHash.get(hash);
-    if (equal === undefined) {
-      this.byHash.set(hash, [entry]);
-    } else {
-      equal.push(entry);
-    }
+    this.byHash.getOrInsert(hashOf(root.bytes), []).push(entry);
   }
 
   private remove(path: string): void {

@@ -113,8 +113,7 @@ function tlsOf(options: GlobalOptions): TlsOptions | null {
     ...(tlsServerName !== undefined && { serverName: tlsServerName }),
   };
   const key = JSON.stringify(tlsOptions);
-  const tls = knownTls.get(key) ?? tlsOptions;
-  knownTls.set(key, tls);
+  const tls = knownTls.getOrInsert(key, tlsOptions);
   asUsageError(() => currentPems(tls, (part) => `--tls-${part}`));
   return tls;
 }

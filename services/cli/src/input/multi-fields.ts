@@ -62,7 +62,7 @@ function dataProblem(data: string, encoding: unknown): string | null {
     return /[^\w+/-]/.test(digits) || digits.length % 4 === 1 ? '"data" is not valid base64' : null;
   }
   if (typeof encoding !== 'string' || !/^(utf-?8|text|)$/i.test(encoding)) return '"encoding" must be utf8 or base64';
-  return /\p{Surrogate}/u.test(data) ? '"data" has an unpaired surrogate, which UTF-8 cannot encode; use "encoding": "base64"' : null;
+  return data.isWellFormed() ? null : '"data" has an unpaired surrogate, which UTF-8 cannot encode; use "encoding": "base64"';
 }
 
 /** Returns true if the key is conventionally used for comments in JSON, which has no comment syntax. */

@@ -33,9 +33,7 @@ export class FairQueue {
   run<Result>(address: string, work: () => Promise<Result>, isAwaited: () => boolean = () => true): Promise<Result> | null {
     if (this.isFull(address)) return null;
     return new Promise<Result>((resolve, reject) => {
-      const lane = this.lanes.get(address) ?? [];
-      lane.push({ run: () => work().then(resolve, reject), isAwaited });
-      this.lanes.set(address, lane);
+      this.lanes.getOrInsert(address, []).push({ run: () => work().then(resolve, reject), isAwaited });
       this.waiting += 1;
       this.startNext();
     });

@@ -3,12 +3,5 @@
  * surrogate becomes U+FFFD.
  */
 export function encodeStatusMessage(words: string): string {
-  let text = '';
-  for (const byte of Buffer.from(words)) {
-    const isPlain = byte >= 0x20 && byte <= 0x7e && byte !== PERCENT;
-    text += isPlain ? String.fromCharCode(byte) : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
-  }
-  return text;
+  return words.toWellFormed().replace(/[^ -$&-~]+/g, encodeURIComponent);
 }
-
-const PERCENT = 0x25;

@@ -309,7 +309,7 @@ export function failureFields(failure: CallFailure): HeaderField[] {
     { name: 'grpc-message', value: encodeStatusMessage(details) },
     ...errorTrailers(failure),
   ];
-  if (status !== undefined) fields.push({ name: 'grpc-status-details-bin', value: Buffer.from(status).toString('base64') });
+  if (status !== undefined) fields.push({ name: 'grpc-status-details-bin', value: status.toBase64() });
   return fields;
 }
 

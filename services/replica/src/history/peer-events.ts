@@ -76,15 +76,12 @@ export class PeerEvents {
   }
 
   private probe(peer: Peer): Promise<number> {
-    let probe = this.probes.get(peer.incarnation);
-    if (probe === undefined) {
-      probe = this.queryPeer(peer, PROBE, PROBE_TIMEOUT_MS).then(({ retainedFrom }) => {
+    return this.probes.getOrInsertComputed(peer.incarnation, () =>
+      this.queryPeer(peer, PROBE, PROBE_TIMEOUT_MS).then(({ retainedFrom }) => {
         setTimeout(() => this.probes.delete(peer.incarnation), PROBE_KEPT_MS).unref();
         return retainedFrom === 0 ? Infinity : retainedFrom;
-      });
-      this.probes.set(peer.incarnation, probe);
-    }
-    return probe;
+      }),
+    );
   }
 
   /** Never rejects. */

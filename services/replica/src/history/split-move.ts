@@ -59,8 +59,7 @@ async function movesByCopy(
       if (isInside ? type !== 'created' && type !== 'dataChanged' : type !== 'deleted' || stat.czxid > range.first.zxid) continue;
       const digest = digestOf(data);
       const key = `${zxid} ${digest}`;
-      const move = moves.get(key) ?? { zxid, digest, sources: [], copies: [] };
-      moves.set(key, move);
+      const move = moves.getOrInsert(key, { zxid, digest, sources: [], copies: [] });
       (isInside ? move.copies : move.sources).push(path);
     }
   }

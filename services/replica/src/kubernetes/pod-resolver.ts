@@ -39,8 +39,7 @@ export class PodResolver implements PeerResolver {
   async resolve(host: string, onOutdated: () => void): Promise<readonly string[] | null> {
     const name = this.podOf(host);
     if (name === null) return null;
-    const pod = this.pods.get(name) ?? { addresses: null, endedMs: -Infinity, nextRequestMs: -Infinity, request: null };
-    this.pods.set(name, pod);
+    const pod = this.pods.getOrInsert(name, { addresses: null, endedMs: -Infinity, nextRequestMs: -Infinity, request: null });
     if (this.nowMs() < pod.nextRequestMs) return pod.addresses;
     pod.request ??= { startedMs: this.nowMs(), ended: this.refresh(name, pod) };
     const { startedMs, ended } = pod.request;

@@ -120,5 +120,5 @@ function lineOf(path: string, format: ListFormat): string {
 
 function jsonOf({ path, data, stat }: SubtreeNode): string {
   if (stat === null) return JSON.stringify({ path, unreadable: true });
-  return JSON.stringify({ path, data: Buffer.from(data).toString('base64'), etag: dataEtag(stat.mzxid), version: stat.version });
+  return JSON.stringify({ path, data: data.toBase64(), etag: dataEtag(stat.mzxid), version: stat.version });
 }

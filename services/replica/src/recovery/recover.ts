@@ -239,10 +239,7 @@ async function withStores<T>(
   output: RecoveryOutput,
   work: (ports: EnginePorts, done: (error: Error | null, result: T | null) => void) => void,
 ): Promise<T> {
-  let failed: (error: Error) => void = () => undefined;
-  const failure = new Promise<never>((_, reject) => {
-    failed = reject;
-  });
+  const { promise: failure, reject: failed } = Promise.withResolvers<never>();
   failure.catch(() => undefined);
   const options: OpenOptions = {
     alwaysProbe: true,

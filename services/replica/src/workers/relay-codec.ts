@@ -1,14 +1,12 @@
 import type { Caller } from '@grove/engine';
 import type { CallFailure, ErrorVerdict } from '../grpc/grpc-call';
 
-const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-
 /**
  * Encodes the payload of an `open` record, with one field per line. A client cannot inject a line break, because `path` is a known method
  * and the other fields are JSON or base64.
  */
 export function encodeOpening(path: string, { authorization, ...caller }: Caller): Buffer {
-  const credentialLines = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;
+  const credentialLines = authorization === undefined ? '' : `\n${authorization.scheme}\n${authorization.credential.toBase64()}`;
   return Buffer.from(`${path}\n${JSON.stringify(caller)}${credentialLines}`);
 }
 
@@ -22,7 +20,7 @@ export function decodeOpening(bytes: Buffer): { readonly path: string; readonly 
 }
 
 export function encodeFailure({ code, details, status, verdict }: CallFailure): Buffer {
-  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status), verdict]));
+  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : status.toBase64(), verdict]));
 }
 
 export function decodeFailure(bytes: Buffer): CallFailure {

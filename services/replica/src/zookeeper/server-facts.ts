@@ -141,10 +141,6 @@ export function environment(): Record<string, string> {
 /** Groups pairs by key, in the order of first appearance. */
 export function groupPairs<Value>(pairs: readonly (readonly [string, Value])[]): Map<string, Value[]> {
   const groups = new Map<string, Value[]>();
-  for (const [key, value] of pairs) {
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [value]);
-    else group.push(value);
-  }
+  for (const [key, value] of pairs) groups.getOrInsert(key, []).push(value);
   return groups;
 }

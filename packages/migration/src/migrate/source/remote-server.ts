@@ -90,7 +90,7 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
         await call({
           type: 'apply',
           change: { ...change, bytes: new Uint8Array(0) },
-          base64: Buffer.from(change.bytes).toString('base64'),
+          base64: change.bytes.toBase64(),
         });
     },
     close,

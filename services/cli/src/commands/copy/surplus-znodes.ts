@@ -45,11 +45,7 @@ export async function valuesOf(cluster: Cluster, znodes: readonly Surplus[], siz
   const hashes = await cluster.map(files, async ({ path }) =>
     hashOf((await cluster.read({ type: 'getData', path, watch: false }))?.data ?? ''),
   );
-  for (const [index, znode] of files.entries()) {
-    const same = values.get(hashes[index] ?? '') ?? [];
-    same.push(znode);
-    values.set(hashes[index] ?? '', same);
-  }
+  for (const [index, znode] of files.entries()) values.getOrInsert(hashes[index] ?? '', []).push(znode);
   return values;
 }
 

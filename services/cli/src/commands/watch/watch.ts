@@ -159,7 +159,7 @@ function jsonEvent({ type, path, zxid, cursor, ...values }: WatchEvent): object 
     type,
     path,
     zxid,
-    cursor: Buffer.from(cursor).toString('base64'),
+    cursor: cursor.toBase64(),
     ...otherFields,
     ...(data !== undefined && jsonData(data)),
     ...(previousData !== undefined && { previous: jsonData(previousData) }),
