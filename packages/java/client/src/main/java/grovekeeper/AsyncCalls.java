@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.*;
 
-/** Queues the calls of {@link AsyncZnodes}, and runs their blocking forms on a fixed number of threads. */
+/** Queues the calls of {@link AsyncZnodes}, and runs their blocking forms on virtual threads. */
 final class AsyncCalls {
-    private static final int UNORDERED_THREADS = 32;
+    private static final int UNORDERED_MAX = 32;
+    /** Further callbacks wait and keep their slots, so blocked callbacks slow their submitters down. */
+    private static final int CALLBACKS_MAX = 256;
     /** A call takes one slot, and another for each {@link #SLOT_BYTES} of its data. */
     static final int SLOTS = 10_000;
 
@@ -20,8 +22,9 @@ final class AsyncCalls {
     private static final ThreadLocal<Call<?>> RUNNING = new ThreadLocal<>();
 
     private final Core core;
-    private final ThreadPoolExecutor ordered = CallbackPool.fixed("grove-async", 1);
-    private final ThreadPoolExecutor unordered = CallbackPool.fixed("grove-async", UNORDERED_THREADS);
+    private final ExecutorService ordered = limited("grove-async", 1);
+    private final ExecutorService unordered = limited("grove-async", UNORDERED_MAX);
+    private final ExecutorService callbacks = limited("grove-callback", CALLBACKS_MAX);
     private final Slots slots = new Slots();
     private final Set<Call<?>> runningWrites = ConcurrentHashMap.newKeySet();
     /** The {@code nanoTime} at which a call has last had an answer. */
@@ -130,19 +133,26 @@ final class AsyncCalls {
         private void end(Runnable completion) {
             RUNNING.remove();
             leave();
-            Runnable callbacks = () -> {
+            Runnable complete = () -> {
                 IS_INTERNAL.set(true);
                 slots.release(slotsTaken);
                 completion.run();
             };
-            if (!core.callbacks.offer(callbacks)) {
-                callbacks.run();
+            try {
+                callbacks.execute(complete);
+            } catch (RejectedExecutionException closed) {
+                complete.run();
             }
         }
     }
 
     AsyncCalls(Core core) {
         this.core = core;
+    }
+
+    /** Starts tasks in order, and runs at most {@code limit} at a time. */
+    private static ExecutorService limited(String name, int limit) {
+        return Executors.newFixedThreadPool(limit, Thread.ofVirtual().name(name).factory());
     }
 
     /** {@code writtenPath} is null for a read. */
@@ -201,5 +211,6 @@ final class AsyncCalls {
     void close() {
         ordered.shutdown();
         unordered.shutdown();
+        callbacks.shutdown();
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * the order in which they were made, and a failed call does not stop later ones. A write depends on the locks that the client
  * holds when the method is called, and their release waits for it.
  *
- * <p>A method blocks only while 10,000 calls or 20 MB are queued. Futures complete on the library's threads for callbacks,
+ * <p>A method blocks only while 10,000 calls or 20 MB are queued. Futures complete on virtual threads,
  * in any order, and a callback may block. Cancelling a future, or completing it as {@code orTimeout} does, gives the call up:
  * a write then takes effect before the client's next call, or never.
  */

@@ -22,7 +22,6 @@ final class Core {
     final ClientObserver observer;
 
     final ConnectionMonitor monitor;
-    final CallbackPool callbacks;
     final Streams streams;
     final AsyncCalls asyncCalls = new AsyncCalls(this);
     final UpdateTurns updateTurns = new UpdateTurns();
@@ -48,7 +47,6 @@ final class Core {
                 Math.min(Deadline.TICK, settings.sessionTimeout().toNanos() / 30));
         queueing = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
         renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials, this.observer);
-        callbacks = new CallbackPool(lifecycle);
         streams = new Streams(lifecycle);
         monitor = new ConnectionMonitor(this);
         session = new Session(this, listener);
@@ -83,14 +81,10 @@ final class Core {
             return;
         }
         Lifecycle.LOG.info("The client keeps its locks until the task of its election has ended");
-        var closer = new Thread(
-                () -> {
-                    Lifecycle.despiteInterrupt(() -> session.renewWhile(lifecycle::hasLeaderTask));
-                    finishClose();
-                },
-                "grove-close");
-        closer.setDaemon(true);
-        closer.start();
+        Thread.ofPlatform().name("grove-close").daemon().start(() -> {
+            Lifecycle.despiteInterrupt(() -> session.renewWhile(lifecycle::hasLeaderTask));
+            finishClose();
+        });
     }
 
     private void finishClose() {
@@ -100,7 +94,6 @@ final class Core {
                     monitor.report(ConnectionState.CLOSED);
                     streams.close();
                     asyncCalls.close();
-                    callbacks.close();
                     requests.calls.failover.close();
                     queueing.failover.close();
                     renewals.failover.close();

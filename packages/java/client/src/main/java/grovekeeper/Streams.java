@@ -1,11 +1,9 @@
 package grovekeeper;
 
 import java.util.*;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** What a client's subscriptions share, so that their cost does not grow with their number: memory, threads and a timer. */
+/** What a client's subscriptions share, so that their cost does not grow with their number: memory and a timer. */
 final class Streams {
     /** The limit for the unread responses of all streams. */
     static final long UNREAD_BYTES_MAX = 16 << 20;
@@ -28,7 +26,6 @@ final class Streams {
     private final Lifecycle lifecycle;
     private final Set<Subscription<?, ?>> all = new HashSet<>();
     private final Set<Subscription<?, ?>> quick = new HashSet<>();
-    private final ThreadPoolExecutor openers = CallbackPool.fixed("grove-stream", 4);
     private boolean isChecking;
 
     Streams(Lifecycle lifecycle) {
@@ -60,13 +57,8 @@ final class Streams {
     }
 
     void reopen(long delay, Runnable open) {
-        lifecycle.onEventLoop(delay, () -> {
-            try {
-                openers.execute(open);
-            } catch (RejectedExecutionException closed) {
-                // The readers notice by themselves that the client is closed.
-            }
-        });
+        lifecycle.onEventLoop(
+                delay, () -> Thread.ofVirtual().name("grove-stream").start(open));
     }
 
     /** Suspends the streams that were read least recently, until the unread responses are within the limit. */
@@ -101,6 +93,5 @@ final class Streams {
 
     void close() {
         locked(() -> List.copyOf(all).forEach(Subscription::stop));
-        openers.shutdownNow();
     }
 }

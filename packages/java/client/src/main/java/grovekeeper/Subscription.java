@@ -283,7 +283,7 @@ final class Subscription<Q extends Message, R extends Message> {
         });
     }
 
-    /** Runs a callback after the earlier ones, on a thread for callbacks. */
+    /** Runs a callback after the earlier ones, on a virtual thread. */
     void callLater(Runnable callback) {
         streams.locked(() -> {
             callbacks.add(callback);
@@ -344,7 +344,8 @@ final class Subscription<Q extends Message, R extends Message> {
         changed.signalAll();
         boolean hasWork = isSuspended || !unread.isEmpty() || !callbacks.isEmpty();
         if (consumer != null && !isDelivering && !isClosed() && hasWork) {
-            isDelivering = core.callbacks.offer(this::deliver);
+            isDelivering = true;
+            Thread.ofVirtual().name("grove-callback").start(this::deliver);
         }
     }
 

@@ -35,7 +35,8 @@ class LifecycleTest {
 
     private static Set<Thread> threadsExcept(Set<Thread> known) {
         Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
-        threads.removeIf(thread -> known.contains(thread) || thread.getName().matches("(test-|junit-|ForkJoinPool).*"));
+        threads.removeIf(thread ->
+                known.contains(thread) || thread.getName().matches("(test-|junit-|ForkJoinPool|VirtualThread-).*"));
         return threads;
     }
 
@@ -61,6 +62,32 @@ class LifecycleTest {
             thread.join(500);
         }
         assertEquals(Set.of(), threadsExcept(before));
+    }
+
+    @Test
+    void runsFuturesAndListenersOnVirtualThreadsThatEndWithTheClient() throws Exception {
+        var threads = new LinkedBlockingQueue<Thread>();
+        List<Thread> used;
+        try (var grove = builder(replica.endpoints()).connect()) {
+            grove.create("/virtual", bytes("a"));
+            var attached = new CompletableFuture<Void>();
+            grove.async()
+                    .update("/virtual", data -> {
+                        threads.add(Thread.currentThread());
+                        attached.join();
+                        return bytes("b");
+                    })
+                    .thenRun(() -> threads.add(Thread.currentThread()));
+            attached.complete(null);
+            Thread call = threads.take();
+            Thread callback = threads.take();
+            grove.observeLeader("/virtual-election", leader -> threads.add(Thread.currentThread()));
+            used = List.of(call, callback, threads.take());
+        }
+        for (Thread thread : used) {
+            assertTrue(thread.isVirtual(), thread::getName);
+            thread.join();
+        }
     }
 
     @Test

@@ -13,7 +13,7 @@ final class Stopping {
 
     static CompletableFuture<Void> begin(Work work) {
         var stopped = new CompletableFuture<Void>();
-        var thread = new Thread(() -> {
+        Thread.ofPlatform().name("grove-stop").daemon().start(() -> {
             try {
                 work.run();
             } catch (InterruptedException e) {
@@ -22,9 +22,6 @@ final class Stopping {
                 stopped.complete(null);
             }
         });
-        thread.setName("grove-stop");
-        thread.setDaemon(true);
-        thread.start();
         return stopped;
     }
 }
