@@ -62,7 +62,7 @@ export class BareRoot {
   }
 
   private copy(from: string, to: string): void {
-    // Node.js 24 mistakes a symbolic link for a directory if its copy already exists.
+    // Node.js 26.14 mistakes a symbolic link for a directory if its copy already exists.
     cpSync(realpathSync(from), join(this.directory, to), { dereference: true, recursive: true });
   }
 }

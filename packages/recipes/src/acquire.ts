@@ -184,7 +184,7 @@ class AcquireAttempt {
   private async waitForPermit(znode: string, earlier: ChildrenOptions): Promise<void> {
     const sequenceOf = (path: string): number => parseLockNode(path)?.sequence ?? NaN;
     let [deleted, ahead] = [0, Infinity];
-    const { promise: change, resolve: wake } = Promise.withResolvers<void>();
+    const { promise: change, resolve: wake }: PromiseWithResolvers<void> = Promise.withResolvers();
     const watch = await this.guarded(
       this.client.addWatch(
         this.path,

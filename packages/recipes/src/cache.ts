@@ -111,7 +111,7 @@ export class Cache implements AsyncDisposable {
     const deadline = new Deadline(this.path, options);
     let stop = (): void => undefined;
     // Calling `end` settles the inner promises after a timeout, so that they remove their abort listeners.
-    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const { promise: ended, resolve: end }: PromiseWithResolvers<void> = Promise.withResolvers();
     try {
       if (deadline.isImmediate) throw deadline.timeoutError();
       const matched = new Promise<void>((resolve, reject) => {
