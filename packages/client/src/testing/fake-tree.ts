@@ -68,7 +68,8 @@ export class FakeTree {
       case 'getSubtree': {
         const nodes = [...this.znodes]
           .filter(([path]) => this.covers(operation.path, path))
-          .map(([path, znode]) => ({ path, data: znode.data, stat: this.stat(path, znode) }));
+          .map(([path, znode]) => ({ path, data: znode.data, stat: this.stat(path, znode) }))
+          .filter(({ stat }) => operation.ephemeralOnly !== true || stat.kind === 'ephemeral');
         return { code: 0, result: { type: 'getSubtree', nodes, cursor: Uint8Array.of(1) } };
       }
       case 'getAllChildrenNumber':
