@@ -48,6 +48,9 @@ const replicaEntryPoints = '^services/replica/src/(main|server-program|worker-pr
 const replicaCore = { path: '^services/replica/src/', pathNot: [...replicaFeatures, replicaEntryPoints, notTests, '[.]testkit[.]ts$'] };
 const featurePackages = ['zookeeper-wire', 'gssapi', 'recipe-service', 'history', 'subtree', 'backup', 'continuous-backup'];
 
+/** Pure code gets its checksum from node:zlib, which does no I/O for it. */
+const checksum = '^packages/storage/src/crc32c[.]ts$';
+
 module.exports = {
   forbidden: [
     {
@@ -77,7 +80,7 @@ module.exports = {
       comment: "A library must be declared in the package's own package.json.",
       severity: 'error',
       from: { path: '^(packages|services)/', pathNot: notTests },
-      to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown'] },
+      to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown'], pathNot: 'node_modules/@types/node/' },
     },
     {
       name: 'no-test-in-product',
@@ -90,15 +93,14 @@ module.exports = {
       name: 'pure-imports-no-node',
       comment: 'Code that the simulator runs must get time, randomness, disk and network access through injected interfaces.',
       severity: 'error',
-      // The checksum comes from node:zlib, which does no I/O for it.
-      from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: [notTests, '^packages/storage/src/crc32c[.]ts$'] },
+      from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: [notTests, checksum] },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'pure-imports-only-computation',
       comment: 'Code that the simulator runs may import only the libraries listed in pure-code.cjs.',
       severity: 'error',
-      from: { path: sourceOf(purePackages), pathNot: notTests },
+      from: { path: sourceOf(purePackages), pathNot: [notTests, checksum] },
       to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
     },
     {
@@ -212,7 +214,7 @@ module.exports = {
         pathNot: [
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/(src|dist)/(client/(acl|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
+          '^packages/wire/(src|dist)/(client/(rights|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
           'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],

@@ -163,7 +163,6 @@ describe('cost of a 1 KiB write on three replicas', () => {
       journalBytes: 3 * JOURNAL_PAGE_BYTES,
       tailMarkerWrites: 0,
       deferred: 2,
-      genericMessages: 0,
     });
     expect(counts.views).toBeLessThanOrEqual(30);
     expectBytes(counts, { messageBytes: 2326, allocatedBytes: 5678, copiedBytes: 29_547 });
@@ -185,7 +184,6 @@ describe('cost of a 1 KiB write on three replicas', () => {
       journalBytes: 3 * JOURNAL_PAGE_BYTES,
       tailMarkerWrites: 0,
       deferred: 2,
-      genericMessages: 0,
     });
     expect(counts.views).toBeLessThanOrEqual(34);
     expectBytes(counts, { messageBytes: 3413, allocatedBytes: 6778, copiedBytes: 30_626 });
@@ -223,9 +221,8 @@ describe('cost of a 1 KiB write on three replicas', () => {
       rows: 3,
       tailMarkerWrites: 0,
       deferred: 2,
-      genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 103_390, copiedBytes: 225_899 });
+    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 103_390, copiedBytes: 169_651 });
   });
 
   test('many writes in one frame on a follower add only the forwarding', () => {
@@ -238,22 +235,21 @@ describe('cost of a 1 KiB write on three replicas', () => {
       rows: 3,
       tailMarkerWrites: 0,
       deferred: 3,
-      genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 103_335, copiedBytes: 225_827 });
+    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 103_335, copiedBytes: 169_661 });
   });
 });
 
 describe('cost of reads', () => {
   test.each(['leader', 'follower'] as const)('local reads on the %s: no messages, no batches and one deferred callback per frame', (at) => {
     const counts = reads(at, false);
-    expect(counts).toMatchObject({ messages: 0, controlMessages: 0, batches: 0, fsyncs: 0, deferred: 1, genericMessages: 0 });
+    expect(counts).toMatchObject({ messages: 0, controlMessages: 0, batches: 0, fsyncs: 0, deferred: 1 });
     expectBytes(counts, { messageBytes: 0, rowBytes: 0, allocatedBytes: 34_784, copiedBytes: 101_536 });
   });
 
   test('linearizable reads on a follower: one leader round trip per frame and no batches', () => {
     const counts = reads('follower', true);
-    expect(counts).toMatchObject({ messages: 0, batches: 0, fsyncs: 0, genericMessages: 0 });
+    expect(counts).toMatchObject({ messages: 0, batches: 0, fsyncs: 0 });
     expect(counts.controlMessages).toBeLessThanOrEqual(6);
     expect(counts.deferred).toBeLessThanOrEqual(2);
   });
@@ -266,7 +262,7 @@ test('notifying 100 watchers adds no peer messages or fsyncs', () => {
     settle();
   });
   expect(watching.map(({ events }) => events.length)).toEqual(watching.map(() => 1));
-  expect(counts).toMatchObject({ messages: 4, batches: 0, fsyncs: 3, deferred: 3, genericMessages: 0 });
+  expect(counts).toMatchObject({ messages: 4, batches: 0, fsyncs: 3, deferred: 3 });
 });
 
 test('the instrumentation counts allocations, copies and views, and is removed afterwards', () => {

@@ -1,4 +1,3 @@
-import { messageCodec } from '../../packages/wire/src/client/message-codec';
 import { TestCluster, type TestReplica } from '../../packages/engine/src/testing/test-cluster';
 
 /**
@@ -28,8 +27,6 @@ export interface OperationCounts {
   copiedBytes: number;
   /** Number of views created over existing buffers. */
   views: number;
-  /** Number of messages handled by the generic protobuf code. The hot path avoids that code. */
-  genericMessages: number;
 }
 
 const NOTHING: OperationCounts = {
@@ -46,7 +43,6 @@ const NOTHING: OperationCounts = {
   allocatedBytes: 0,
   copiedBytes: 0,
   views: 0,
-  genericMessages: 0,
 };
 
 type Bytes = typeof Uint8Array;
@@ -78,7 +74,7 @@ export class CountedCluster extends TestCluster {
   count(work: () => void): OperationCounts {
     const counts = { ...NOTHING };
     this.counts = counts;
-    const restore = [countBuffers(counts), countGenericMessages(counts)];
+    const restore = [countBuffers(counts)];
     try {
       work();
     } finally {
@@ -159,17 +155,4 @@ function countCopies({ prototype, BYTES_PER_ELEMENT: width }: Bytes | typeof Int
   return () => {
     for (const name of Object.keys(methods)) Reflect.deleteProperty(prototype, name);
   };
-}
-
-function countGenericMessages(counts: OperationCounts): () => void {
-  const { write, read } = messageCodec;
-  messageCodec.write = (writer, name, message) => {
-    counts.genericMessages += 1;
-    write(writer, name, message);
-  };
-  messageCodec.read = (reader, name) => {
-    counts.genericMessages += 1;
-    return read(reader, name);
-  };
-  return () => Object.assign(messageCodec, { write, read });
 }

@@ -2,7 +2,6 @@ import { newUser, terminateSession } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
 import { unaryCall } from '../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
-import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';
@@ -10,6 +9,7 @@ import { LockWorkload } from '../locks/lock-workload';
 import type { SeededRandom } from '@grove/test-kit';
 import type { Zone } from './client-zones';
 import { GuardedWrites } from './guarded-writes';
+import { decodeHoldResponse, encodeHoldRequest } from '../locks/hold-codec';
 
 const USERS = ['ann', 'bob', 'cy'];
 const HOLD = '/grove.v1.RecipeService/Hold';

@@ -202,7 +202,7 @@ function dataOf(
   { withData, withPreviousData }: OperationOf<'addWatch'>,
 ): { data?: string | null; previousData?: string | null } {
   const { type, data, previousData, dataAbsent, previousDataAbsent } = event;
-  const textOrNull = (bytes: Uint8Array | undefined, isAbsent: true | undefined): string | null =>
+  const textOrNull = (bytes: Uint8Array | undefined, isAbsent: boolean | undefined): string | null =>
     isAbsent === true ? null : textOf(bytes ?? new Uint8Array(0));
   const isNew = type === 'created' || type === 'dataChanged';
   const isOld = type === 'deleted' || type === 'dataChanged';

@@ -168,7 +168,7 @@ export class UnaryCaller implements WorkloadClient {
         minZxid,
         ...(requestId !== null && { requestId: bytesOf(requestId) }),
         ...(as !== undefined && { credentials: [{ scheme: 'digest', credential: bytesOf(as) }] }),
-      } satisfies CallOptions),
+      } satisfies Partial<CallOptions>),
     );
     const mayRepeat = requestId !== null || !isWrite(operation.type);
     let attempts = 0;

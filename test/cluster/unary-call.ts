@@ -1,6 +1,7 @@
 import type { Client } from '@grpc/grpc-js';
 import { callUnary } from '@grove/client/dist/stub-calls';
 import { encodedStub } from '@grove/client/dist/stubs';
+import type { MethodName } from '@grove/wire';
 
 /** Makes one unary call with an encoded request, and leaves the channel open. `path` is `/SERVICE/METHOD`. */
 export function unaryCall<T>(
@@ -11,6 +12,6 @@ export function unaryCall<T>(
   decode: (bytes: Uint8Array) => T | null,
   timeoutMs = 5_000,
 ): Promise<T> {
-  const [, service = '', method = ''] = path.split('/');
-  return callUnary({ channel, endpoint, cluster: null }, encodedStub(service, method, decode), request, Date.now() + timeoutMs);
+  const method = path.split('/').at(-1) as MethodName;
+  return callUnary({ channel, endpoint, cluster: null }, encodedStub(method, decode), request, Date.now() + timeoutMs);
 }

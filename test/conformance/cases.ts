@@ -1,4 +1,4 @@
-import { encodeOperation, type Acl, type MultiPart, type Operation, type OperationType, type PutOperation, type Quota } from '@grove/wire';
+import { encodeOperation, type Acl, type MultiPart, type Operation, type OperationType, type PutRequest, type Quota } from '@grove/wire';
 import type { Code } from './codes';
 
 /**
@@ -40,7 +40,7 @@ export const create = (path: string, more: Partial<Create> = {}): Create => ({
   sequential: false,
   ...more,
 });
-export const put = (path: string, more: Partial<PutOperation> = {}): PutOperation => ({ type: 'put', path, data: NO_DATA, ...more });
+export const put = (path: string, more: Partial<PutRequest> = {}): PutRequest => ({ type: 'put', path, data: NO_DATA, ...more });
 export const remove = (path: string, version: number | null = null) => ({ type: 'delete', path, version }) as const;
 export const setData = (path: string, version: number | null = null, data: Uint8Array = NO_DATA) =>
   ({ type: 'setData', path, data, version }) as const;

@@ -223,9 +223,9 @@ export class Session {
           ended: false,
         });
       },
-      onEvent: (type, path, zxid, details) => {
-        this.lastZxid = Math.max(this.lastZxid, zxid);
-        this.events.push({ type, path, zxid, ...details });
+      onEvent: (event) => {
+        this.lastZxid = Math.max(this.lastZxid, event.zxid);
+        this.events.push(event);
       },
       onPong: () => undefined,
       onBookmark: () => undefined,

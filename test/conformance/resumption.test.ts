@@ -3,7 +3,7 @@ import {
   encodeOperation,
   type EventDetails,
   type Operation,
-  type SetWatchesOperation,
+  type SetWatchesRequest,
   type WatchEvent,
 } from '@grove/wire';
 import { create, read, remove, setData } from './cases';
@@ -17,7 +17,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | undefined): string | undefined => (value === undefined ? undefined : new TextDecoder().decode(value));
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
 const noWatches = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
-const setWatches = (relativeZxid: number, more: Partial<SetWatchesOperation>): Uint8Array =>
+const setWatches = (relativeZxid: number, more: Partial<SetWatchesRequest>): Uint8Array =>
   encodeOperation({ type: 'setWatches', relativeZxid, ...noWatches, ...more });
 
 function expectSuccess(session: Session, operation: Operation): number {
@@ -81,7 +81,7 @@ describe('COMPACTED', () => {
   test.each([
     ['persistent', { persistentPaths: ['/c'] }],
     ['recursive', { persistentRecursivePaths: ['/'] }],
-    ['with options', { persistentWatches: [{ type: 'addWatch', path: '/c', mode: 'persistent', withData: true }] }],
+    ['with options', { persistentWatches: [{ watch: { type: 'addWatch', path: '/c', mode: 'persistent', withData: true } }] }],
   ] as const)('stream: setWatches with a persistent watch (%s) sets nothing and delivers no events', (_, paths) => {
     const session = caughtUp(3);
     expect(session.do(setWatches(zxidBefore, paths))).toMatchObject({ code: 'COMPACTED', ended: false });
@@ -159,7 +159,7 @@ describe('values in events', () => {
     session.disconnect();
     session.events.length = 0;
     session.attach(3);
-    expect(session.do(setWatches(seen, { persistentWatches: [watch] })).code).toBe('OK');
+    expect(session.do(setWatches(seen, { persistentWatches: [{ watch }] })).code).toBe('OK');
     expect(shown(session.events)).toEqual(expectedEvents);
   });
 

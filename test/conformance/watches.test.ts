@@ -1,4 +1,4 @@
-import { decodeWatchResponse, encodeOperation, type Operation, type SetWatchesOperation } from '@grove/wire';
+import { decodeWatchResponse, encodeOperation, type Operation, type SetWatchesRequest } from '@grove/wire';
 import { OPEN, create, multi, read, remove, setData } from './cases';
 import { cells, type Cell, type Change, type WatchLocation } from './watch-table';
 import { ConformanceHarness, type Session } from './harness';
@@ -108,7 +108,7 @@ function setWatch(session: Session, { kind, on }: Cell, stage: WatchFixture): vo
 }
 
 /** Builds the setWatches request that a client sends after reconnecting, with its last seen zxid. */
-function againAfter(zxid: number, { kind, on, change }: Cell, stage: WatchFixture): SetWatchesOperation {
+function againAfter(zxid: number, { kind, on, change }: Cell, stage: WatchFixture): SetWatchesRequest {
   const paths = [stage.at(on)];
   // An exists watch on a znode that already exists is restored as a data watch.
   const isData = kind === 'data' || (kind === 'exists' && !(change === 'create' && on === 'n'));

@@ -2,29 +2,18 @@ import {
   ByteReader,
   answerToUnaryResponse,
   decodeAppend,
-  decodeCloseSessionRequest,
   decodeControl,
-  decodeKeepAliveRequest,
-  decodeOpenSessionRequest,
   decodeOperation,
   decodeSnapshot,
   decodeUnaryResponse,
-  decodeWatchRequest,
   decodeWatchResponse,
   encodeAppend,
   encodeBlockBody,
   encodeControl,
   encodeOperation,
-  encodeSessionAttached,
-  encodeSessionAuthenticated,
-  encodeSessionOpened,
-  encodeSessionsExpired,
   encodeSnapshot,
-  encodeWatchRequest,
-  encodeZnodesReaped,
   EntryGroupBuilder,
   failingPart,
-  pathOfPart,
   readGroupHeader,
   SessionRequestBuilder,
   splitUnary,
@@ -34,16 +23,12 @@ import {
   visitSessionResponse,
   decodeCursor,
   encodeCursor,
+  encodeMessage,
+  decodeMessage,
+  pathOfOperation,
+  OperationField,
+  OperationReader,
 } from '@grove/wire';
-import {
-  decodeFeatureLevelRaised,
-  decodeSessionAttached,
-  decodeSessionAuthenticated,
-  decodeSessionOpened,
-  decodeSessionsExpired,
-  decodeZnodesReaped,
-  encodeWatchResponse,
-} from '@grove/wire/dist/testing/codecs';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';
 import { randomValues } from '@grove/wire/dist/testing/random-values';
@@ -112,7 +97,8 @@ export function peerMessages(): readonly Uint8Array[] {
       version: 7,
       challenge: 8,
       featureLevel: 2,
-      lineage: { id: 'c2', earlierIds: ['', 'c1'] },
+      lineageId: 'c2',
+      earlierLineageIds: ['', 'c1'],
     }),
     encodeAppend({ type: 'append', term: 1, prevIndex: 0, prevTerm: 0, prevChain: 0, commitIndex: 0, blocks: [block.bytes] }),
     encodeAppend({ type: 'appendReply', term: 1, accepted: false, index: 3, hintTerm: 1, hintChain: 7, refusedIndex: 4 }),
@@ -165,33 +151,32 @@ export const wireTargets: readonly Target[] = [
     for (const kind of unaryKinds) splitUnary(kind, input);
     decodeOperation(input);
     failingPart(input);
-    pathOfPart(input, 1);
-    decodeOpenSessionRequest(input);
-    decodeKeepAliveRequest(input);
-    decodeCloseSessionRequest(input);
+    pathOfOperation(OperationField.multi, input, 0, input.length, 1);
+    new OperationReader().decode(input, 0, input.length);
+    decodeMessage('OpenSessionRequest', input);
+    decodeMessage('KeepAliveRequest', input);
+    decodeMessage('CloseSessionRequest', input);
   }),
   decoder(
     'watch-request',
     () => [
-      encodeWatchRequest({
+      encodeMessage('WatchRequest', {
         path: '/a',
         recursive: true,
         startCursor: encodeCursor(7, 1),
         types: ['created'],
-        minZxid: 3,
-        sessionId: 4,
-        sessionSecret: SECRET,
+        call: { minZxid: 3, sessionId: 4, sessionSecret: SECRET },
       }),
     ],
     (input) => {
-      const request = decodeWatchRequest(input);
+      const request = decodeMessage('WatchRequest', input);
       decodeCursor(input);
       if (request !== null) decodeCursor(request.startCursor);
     },
   ),
   decoder(
     'answer',
-    (seed) => [...operationsOf(seed), encodeWatchResponse({ events: [], zxid: 9, cursor: encodeCursor(9, 1) })],
+    (seed) => [...operationsOf(seed), encodeMessage('WatchResponse', { events: [], zxid: 9, cursor: encodeCursor(9, 1) })],
     (input) => {
       for (const kind of unaryKinds) {
         decodeUnaryResponse(kind, input);
@@ -241,19 +226,19 @@ export const wireTargets: readonly Target[] = [
   decoder(
     'log-payload',
     () => [
-      encodeSessionOpened({ secretHash: SECRET, timeoutMs: 5000 }),
-      encodeSessionAttached({ sessionId: 7, secretHash: SECRET, identities: ['ip:10.0.0.1'] }),
-      encodeSessionAuthenticated({ identities: ['digest:bob:x'] }),
-      encodeZnodesReaped([{ path: '/a', czxid: 3, mzxid: 4 }]),
-      encodeSessionsExpired({ sessionIds: [1, 2, 2 ** 40], generations: [1, 1, 9] }),
+      encodeMessage('peer.SessionOpened', { secretHash: SECRET, timeoutMs: 5000 }),
+      encodeMessage('peer.SessionAttached', { sessionId: 7, secretHash: SECRET, identities: ['ip:10.0.0.1'] }),
+      encodeMessage('peer.SessionAuthenticated', { identities: ['digest:bob:x'] }),
+      encodeMessage('peer.ZnodesReaped', { znodes: [{ path: '/a', czxid: 3, mzxid: 4 }] }),
+      encodeMessage('peer.SessionsExpired', { sessionIds: [1, 2, 2 ** 40], generations: [1, 1, 9] }),
     ],
     (input) => {
-      decodeSessionOpened(input);
-      decodeSessionAttached(input);
-      decodeSessionAuthenticated(input);
-      decodeZnodesReaped(input);
-      decodeSessionsExpired(input);
-      decodeFeatureLevelRaised(input);
+      decodeMessage('peer.SessionOpened', input);
+      decodeMessage('peer.SessionAttached', input);
+      decodeMessage('peer.SessionAuthenticated', input);
+      decodeMessage('peer.ZnodesReaped', input);
+      decodeMessage('peer.SessionsExpired', input);
+      decodeMessage('peer.FeatureLevelRaised', input);
       const reader = new ByteReader(input);
       while (reader.next()) reader.skip();
     },

@@ -1,4 +1,5 @@
-import { encodeUtf8, type HoldResponse } from '@grove/wire';
+import { encodeUtf8 } from '@grove/wire';
+import type { HoldResponse } from '@grove/recipe-service';
 import type { Claim, ExclusionMonitor } from './exclusion-monitor';
 import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, type LockEnvironment } from './lock-environment';
 

@@ -1,5 +1,6 @@
+import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
 import type { Recipes } from '@grove/recipes';
-import type { AccessUser, HoldRequest, HoldResponse } from '@grove/wire';
+import type { AccessUser } from '@grove/wire';
 
 export const LOCK_PATH = '/locks/shared';
 export const LOCK_TIMEOUT_MS = 2_000;

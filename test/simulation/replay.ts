@@ -7,17 +7,10 @@ import {
   decodeOperation,
   visitBlockBody,
   type BlockBodyVisitor,
-  type GetChildrenOperation,
+  type GetChildrenRequest,
   type Operation,
+  decodeMessage,
 } from '@grove/wire';
-import {
-  decodeFeatureLevelRaised,
-  decodeSessionAttached,
-  decodeSessionAuthenticated,
-  decodeSessionOpened,
-  decodeSessionsExpired,
-  decodeZnodesReaped,
-} from '@grove/wire/dist/testing/codecs';
 import { bodyOfBlock, levelOfBlock, type DurableBlock } from './environment/durable-log';
 import { textOf, type RequestRecord } from './history';
 
@@ -140,7 +133,7 @@ export function replay(
     const bytes = entry.buffer.subarray(entry.operationStart, entry.operationEnd);
     const authenticated =
       entry.kind === EntryKind.sessionAuth
-        ? (decodeSessionAuthenticated(entry.buffer, entry.operationStart, entry.operationEnd)?.identities ?? [])
+        ? (decodeMessage('peer.SessionAuthenticated', entry.buffer, entry.operationStart, entry.operationEnd)?.identities ?? [])
         : undefined;
     const requestId = entry.kind === EntryKind.command ? textOf(entry.requestId) : '';
     const operation = entry.kind === EntryKind.command ? decodeOperation(bytes) : null;
@@ -180,7 +173,7 @@ export function replay(
     const { buffer, operationStart: start, operationEnd: end } = entry;
     switch (entry.kind) {
       case EntryKind.sessionOpen: {
-        const opened = decodeSessionOpened(buffer, start, end);
+        const opened = decodeMessage('peer.SessionOpened', buffer, start, end);
         if (opened === null) return;
         tree.open(zxid, stampMs, opened.identities);
         secretHashes.set(zxid, textOf(opened.secretHash));
@@ -188,7 +181,7 @@ export function replay(
         return;
       }
       case EntryKind.sessionAttach: {
-        const attached = decodeSessionAttached(buffer, start, end);
+        const attached = decodeMessage('peer.SessionAttached', buffer, start, end);
         tree.expire(zxid, stampMs, [], []);
         if (attached === null || secretHashes.get(attached.sessionId) !== textOf(attached.secretHash)) return;
         const known = tree.sessions.get(attached.sessionId)?.generation;
@@ -198,16 +191,19 @@ export function replay(
         return;
       }
       case EntryKind.sessionExpire: {
-        const { sessionIds, generations } = decodeSessionsExpired(buffer, start, end) ?? { sessionIds: [], generations: [] };
+        const { sessionIds, generations } = decodeMessage('peer.SessionsExpired', buffer, start, end) ?? {
+          sessionIds: [],
+          generations: [],
+        };
         tree.expire(zxid, stampMs, sessionIds, generations);
         for (const id of sessionIds) noteEnd(id, true);
         return;
       }
       case EntryKind.reap:
-        tree.reap(zxid, stampMs, decodeZnodesReaped(buffer, start, end) ?? []);
+        tree.reap(zxid, stampMs, decodeMessage('peer.ZnodesReaped', buffer, start, end)?.znodes ?? []);
         return;
       case EntryKind.feature:
-        tree.raiseFeatureLevel(zxid, stampMs, decodeFeatureLevelRaised(buffer, start, end)?.level ?? 0);
+        tree.raiseFeatureLevel(zxid, stampMs, decodeMessage('peer.FeatureLevelRaised', buffer, start, end)?.level ?? 0);
         return;
       case EntryKind.noop:
       case EntryKind.command:
@@ -263,7 +259,7 @@ export function replay(
 }
 
 /** Whether the operation is a getChildren with pagination, data or Stat. */
-export function isListing(operation: Operation): operation is GetChildrenOperation {
+export function isListing(operation: Operation): operation is GetChildrenRequest {
   if (operation.type !== 'getChildren') return false;
   const { pageSize, pageToken, withData, withStat } = operation;
   return pageSize !== undefined || pageToken !== undefined || withData === true || withStat === true;

@@ -1,7 +1,7 @@
 import { UnsupportedSnapshotFormatError, SnapshotLoader } from '@grove/tree';
 import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
-import { ByteReader, ErrorCode, OperationField, decodeResult, encodeOperation, readStat } from '@grove/wire';
-import type { Acl, Operation, OperationResult, ResultOf, Stat } from '@grove/wire';
+import { ErrorCode, encodeOperation, decodeMessage, decodeUnaryAnswer } from '@grove/wire';
+import type { Acl, Operation, ResultOf, Stat } from '@grove/wire';
 import { BackupError } from './backup-error';
 import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';
@@ -64,7 +64,7 @@ export class SavedState {
   /** Returns the stat of a znode, or null if the znode does not exist. */
   stat(path: string): Stat | null {
     const value = this.tree.currentValue(path);
-    return value === null ? null : readStat(new ByteReader(value.stat));
+    return value === null ? null : decodeMessage('Stat', value.stat);
   }
 
   /** Returns the data of a znode. Returns null if the znode does not exist or has null data, which is distinct from empty data. */
@@ -121,13 +121,8 @@ export class SavedState {
     this.tree.read(request, 0, request.length, out, OPERATOR);
     if (out.code === ErrorCode.NONODE) return null;
     // Copy the response, because the results are views into it and the next read overwrites the buffer.
-    const reader = new ByteReader(out.answer.slice());
-    let result: OperationResult | null = null;
-    while (reader.next()) {
-      if (reader.key >>> 3 === OperationField[operation.type]) result = decodeResult(operation.type, reader.bytes());
-      else reader.skip();
-    }
+    const result = decodeUnaryAnswer<Query['type']>(operation.type, out.answer.slice())?.result ?? null;
     if (result === null) throw new Error(`${operation.type} of ${operation.path} in the backup failed with code ${out.code}`);
-    return result as ResultOf<Query['type']>;
+    return result;
   }
 }

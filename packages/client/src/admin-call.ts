@@ -1,6 +1,6 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { ErrorCode } from '@grove/wire';
-import type { CallOptions, RelayedMethod } from '@grove/wire';
+import type { CallOptions } from '@grove/wire';
 import { abortedWriteError } from './aborted-write';
 import { checkOptions, numberOf } from './argument-checks';
 import type { Auth } from './client-options';
@@ -105,9 +105,10 @@ export async function relay<M extends Method>(
   deadlineMs: number,
 ): Promise<ResponseOf<M>> {
   const { requestSerialize, responseDeserialize } = stubOf(method).definition;
-  const fields = { replica: member, method: method as RelayedMethod, request: requestSerialize(request) };
-  const outcome = await callUnary(replica, stubOf('Relay'), { fields }, deadlineMs);
+  const name = method.charAt(0).toLowerCase() + method.slice(1);
+  const outcome = await callUnary(replica, stubOf('Relay'), { fields: { replica: member, [name]: requestSerialize(request) } }, deadlineMs);
   if ('failure' in outcome) throw new RelayError(failureCodes[outcome.failure.kind], '', outcome.failure.reason);
-  if (outcome.method !== method) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', `${replica.endpoint} relayed another method`);
-  return wellFormed(responseDeserialize(asBuffer(outcome.response)), replica);
+  const response = (outcome as Readonly<Record<string, Uint8Array>>)[name];
+  if (response === undefined) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', `${replica.endpoint} relayed another method`);
+  return wellFormed(responseDeserialize(asBuffer(response)), replica);
 }

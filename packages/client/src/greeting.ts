@@ -1,5 +1,5 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { decodeServerInfo } from '@grove/wire';
+import { decodeMessage } from '@grove/wire';
 import type { ServerInfo } from '@grove/wire';
 import { recordLevel } from './feature-level';
 import { methods, openChannel } from './grpc-channel';
@@ -30,7 +30,7 @@ export function greet(endpoint: string, credentials: ChannelCredentials | undefi
     return info.then(greetingOf, (error: unknown) => ({ failure: String(error) }));
   }
   return new Promise((resolve) => {
-    const onFrame = (response: Uint8Array): void => resolve(greetingOf(decodeServerInfo(response)));
+    const onFrame = (response: Uint8Array): void => resolve(greetingOf(decodeMessage('GetServerInfoResponse', response)));
     const events = { onFrame, onClosed: (failure: string) => resolve({ failure }) };
     const call = new SessionStream(endpoint, address, tls, events, [], methods.serverInfo);
     cleanups.push(() => call.close());

@@ -1,5 +1,5 @@
 import { childrenTokenUpTo } from '@grove/wire';
-import type { GetChildrenOperation, ResultOf } from '@grove/wire';
+import type { GetChildrenRequest, ResultOf } from '@grove/wire';
 import { checkOptions, numberOf } from './argument-checks';
 import type { ChildrenOptions, SubtreeOptions } from './client-options';
 import type { OperationOf } from './operations';
@@ -36,7 +36,7 @@ export async function* childrenPages(
   if (pageToken !== undefined && typeof watch === 'function') throw new TypeError('createdUpTo cannot be combined with watch');
   let isFirst = true;
   do {
-    const operation: GetChildrenOperation = {
+    const operation: GetChildrenRequest = {
       type: 'getChildren',
       path,
       watch: isFirst && typeof watch === 'function',

@@ -1,5 +1,5 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ErrorCode, messageCodec } from '@grove/wire';
+import { ErrorCode, encodeMessage, decodeMessage } from '@grove/wire';
 import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
 import { UNAVAILABLE, finalErrors } from './failover';
 import { ReplicaPool } from './replica-pool';
@@ -57,14 +57,14 @@ export class RecipeCalls {
     if (endpoint === null) return null;
     if (credentials.sessionId === 0) throw new GroveError(ErrorCode.NOTREADONLY, path);
     const call = { ...credentials, linearizable: false, minZxid: lastZxidSeen };
-    const request = messageCodec.encode(`${method}Request`, { ...fields, path: chroot?.toServer(path) ?? path, call } as never);
+    const request = encodeMessage(`${method}Request`, { ...fields, path: chroot?.toServer(path) ?? path, call });
     const timeoutMs = waitMs + ATTEMPT_MS * 2 ** Math.min(failures, 5);
     let bytes: Uint8Array;
     try {
       bytes = await (this.transport?.(endpoint, method, request, timeoutMs, signal) ??
         callUnary(
           { endpoint, chroot, cluster, path, signal, clientName: this.options.clientName, channel: this.pool.channelTo(endpoint) },
-          encodedStub('grove.v1.RecipeService', method, (response) => response),
+          encodedStub(method, (response) => response),
           request,
           Date.now() + timeoutMs,
         ));
@@ -75,7 +75,7 @@ export class RecipeCalls {
       this.pool.disconnect(endpoint);
       return null;
     }
-    const response = messageCodec.decode(`${method}Response`, bytes);
+    const response = decodeMessage(`${method}Response`, bytes);
     if (response === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, `${endpoint} sent a malformed response`);
     return chroot !== null && 'znode' in response ? { ...response, znode: chroot.toClient(response.znode) ?? '' } : response;
   }

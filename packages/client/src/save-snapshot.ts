@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import type { SavedSnapshotHeader, SavedSnapshotPart } from '@grove/wire';
+import type { SavedSnapshotHeader, SaveSnapshotResponse } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import type { UnaryOptions } from './admin-call';
 import { checkOptions } from './argument-checks';
@@ -46,22 +46,22 @@ export async function saveSnapshot(endpoint: string, options: SaveSnapshotOption
   checkOptions(options, snapshotTypes);
   const parts = receiveParts(endpoint, options);
   const first = await parts.next();
-  if (first.done === true || first.value.type !== 'header') {
+  if (first.done === true || !('header' in first.value)) {
     await parts.return();
     throw malformedSnapshotError(endpoint);
   }
   return { header: first.value.header, chunks: chunksOf(endpoint, parts) };
 }
 
-async function* chunksOf(endpoint: string, parts: AsyncIterable<SavedSnapshotPart>): AsyncGenerator<Uint8Array> {
+async function* chunksOf(endpoint: string, parts: AsyncIterable<SaveSnapshotResponse>): AsyncGenerator<Uint8Array> {
   let chunks = 0;
   let bytes = 0;
   for await (const part of parts) {
-    if (part.type === 'chunk') {
+    if ('chunk' in part) {
       chunks += 1;
       bytes += part.chunk.length;
       yield part.chunk;
-    } else if (part.type === 'end' && part.chunks === chunks && part.bytes === bytes) return;
+    } else if ('end' in part && part.end.chunks === chunks && part.end.bytes === bytes) return;
     else throw malformedSnapshotError(endpoint);
   }
   throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} closed the stream before the snapshot was complete`);
@@ -74,7 +74,7 @@ function malformedSnapshotError(endpoint: string): GroveError {
 async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
-): AsyncGenerator<SavedSnapshotPart, void, void> {
+): AsyncGenerator<SaveSnapshotResponse, void, void> {
   const cluster = pinnedCluster(connection.clusterId);
   let timeoutMs = silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR;
   const credentials = await credentialsWithin(auth, timeoutMs, signal);

@@ -193,7 +193,7 @@ async function checkLevel(replica: Replica, deadlineMs: number): Promise<void> {
 }
 
 async function send(replica: Replica, kind: UnaryKind, request: Uint8Array, deadlineMs: number): ReturnType<typeof writeOnce> {
-  const stub = encodedStub('grove.v1.CoordinationService', rpcNameOf(kind), (bytes) => decodeUnaryResponse(kind, bytes));
+  const stub = encodedStub(rpcNameOf(kind), (bytes) => decodeUnaryResponse(kind, bytes));
   const response = await callUnary(replica, stub, request, deadlineMs);
   return replica.chroot ? { ...response, result: replica.chroot.resultToClient(response.result) } : response;
 }

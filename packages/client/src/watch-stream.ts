@@ -1,5 +1,5 @@
 import type { ChannelCredentials, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeWatchRequest } from '@grove/wire';
+import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeMessage } from '@grove/wire';
 import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { checkOptions } from './argument-checks';
@@ -288,18 +288,15 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     const target = { endpoint, cluster: this.cluster, chroot: this.chroot };
     const meter = new SocketMeter();
     const channel = openChannel(endpoint, this.credentials, meter);
-    const request = encodeWatchRequest({
+    const request = encodeMessage('WatchRequest', {
       path: this.chroot?.toServer(this.path) ?? this.path,
       recursive: this.options.recursive ?? false,
       startCursor: this.currentCursor,
       types: this.options.types ?? [],
-      sessionId: 0,
-      sessionSecret: new Uint8Array(0),
-      minZxid: this.currentZxid,
       withData: this.options.withData ?? false,
       withPreviousData: this.options.withPreviousData ?? false,
       bookmarkIntervalMs: Math.max(1, Math.floor(this.silenceMsMax / HEARTBEATS_PER_SILENCE)),
-      credentials,
+      call: { minZxid: this.currentZxid, credentials },
     });
     const call = channel.makeServerStreamRequest<Buffer, Buffer>(
       methods.watch,

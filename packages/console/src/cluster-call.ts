@@ -31,7 +31,7 @@ export const relayedMethods: readonly string[] = ['Status', 'Examine', 'ListSess
 /** These RPCs use the stubs of the CLI, because the page evaluates their responses with the CLI's code. */
 const adminMethods = [...relayedMethods, 'ListMembers', 'TerminateSession'];
 
-const writesWithId = unaryKinds.filter(isWrite).map(rpcNameOf);
+const writesWithId: readonly string[] = unaryKinds.filter(isWrite).map(rpcNameOf);
 const reads = [
   ...unaryKinds.filter((kind) => !isWrite(kind)).map(rpcNameOf),
   ...relayedMethods,

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { Metadata } from '@grpc/grpc-js';
-import { ErrorCode, ErrorTrailer, encodeMembership, encodeRelayResponse, encodeStatusResponse, messageCodec } from '@grove/wire';
-import type { ClusterMember, RelayResponse, ReplicaStatus } from '@grove/wire';
+import { ErrorCode, ErrorTrailer, encodeMessage } from '@grove/wire';
+import type { ClusterMember, RelayResponse } from '@grove/wire';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
 import { FakeReplica, answers, disconnects, fails, type Reply, type Respond } from './replicas.testkit';
 
@@ -59,11 +59,15 @@ function send(port: number, method: string, path: string, headers: Readonly<Reco
 }
 
 const value = answers({ data: 'aGVsbG8=' });
-const examination = messageCodec.encode('ExamineResponse', { status: { role: 'leader' }, clockMs: 7 });
+const examination = encodeMessage('ExamineResponse', { status: { role: 'leader' }, clockMs: 7 });
 
 function membership(...members: readonly Partial<ClusterMember>[]): Uint8Array {
   const blank = { replica: 1, voter: true, peerAddress: '', clientAddress: '', incarnation: '' };
-  return encodeMembership({ members: members.map((member) => ({ ...blank, ...member })), version: 0, featureLevel: 1 });
+  return encodeMessage('ChangeMembersResponse', {
+    members: members.map((member) => ({ ...blank, ...member })),
+    version: 0,
+    featureLevel: 1,
+  });
 }
 
 describe('request authentication', () => {
@@ -189,7 +193,7 @@ describe('replica selection', () => {
   });
 
   test.each<[string, RelayResponse, string]>([
-    ['response', { method: 'Examine', response: examination }, '"clockMs":7'],
+    ['response', { examine: examination }, '"clockMs":7'],
     ['absence', { failure: { kind: 'unreachable', reason: 'why' } }, 'CONNECTIONLOSS: why'],
     ['timeout', { failure: { kind: 'timeout', reason: 'why' } }, 'OPERATIONTIMEOUT: why'],
     ['old version', { failure: { kind: 'unsupported', reason: 'why' } }, 'UNIMPLEMENTED: why'],
@@ -197,7 +201,7 @@ describe('replica selection', () => {
     const unreachable = await fakeReplica(disconnects);
     const members = membership({}, { replica: 2, clientAddress: unreachable.endpoint });
     const relay = await fakeReplica((reply, received) =>
-      answers(received.method === 'Relay' ? encodeRelayResponse(outcome) : members)(reply, received),
+      answers(received.method === 'Relay' ? encodeMessage('RelayResponse', outcome) : members)(reply, received),
     );
     expect((await post(await consoleFor([relay]), `/replica/2${examine}`, '{}')).text).toContain(text);
   });
@@ -206,7 +210,7 @@ describe('replica selection', () => {
     const [first, second] = ['0f8fad5b-d9cb-469f-a165-70867728950e', '1f8fad5b-d9cb-469f-a165-70867728950e'];
     const ids = ['', first, second];
     const replica = await fakeReplica((reply, received) =>
-      answers(encodeStatusResponse({ role: 'leader', clusterId: ids.shift() } as ReplicaStatus))(reply, received),
+      answers(encodeMessage('StatusResponse', { role: 'leader', clusterId: ids.shift() }))(reply, received),
     );
     const console = await consoleFor([replica]);
     for (let call = 0; call < 4; call += 1) await post(console, '/grove.v1.MaintenanceService/Status', '{}');

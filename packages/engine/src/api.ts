@@ -12,7 +12,7 @@ import type {
   QuotaUse,
   ResultOf,
   SessionsPage,
-  SessionsQuery,
+  ListSessionsRequest,
   Stat,
   Traffic,
   UnaryKind,
@@ -347,7 +347,7 @@ export interface DiagnosisApi {
     done: (refusal: { readonly code: number; readonly message: string } | null) => void,
   ): void;
   /** Returns one page of sessions. */
-  sessions(query: SessionsQuery): SessionsPage;
+  sessions(query: ListSessionsRequest): SessionsPage;
   /** Returns the `limit` clients and paths with the most traffic on this replica. A limit of 0 selects the default. */
   traffic(limit: number): Traffic;
   /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */

@@ -31,7 +31,7 @@ test('a poll returns only net changes', async () => {
     { type: 'create', path: '/first/e', owner: 5n },
     { type: 'closeSession', id: 5n },
   ]);
-  expect(await state.poll()).toEqual([{ type: 'znode', znode: zk.leader.znodes.get('/first') }]);
+  expect(await state.poll()).toEqual([{ znode: zk.leader.znodes.get('/first') }]);
   expect(await state.poll()).toEqual([]);
 });
 

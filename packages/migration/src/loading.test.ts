@@ -193,7 +193,7 @@ describe('snapshots', () => {
     expect(state.sessions()).toEqual([{ id: 9n, timeoutMs: 4_000 }]);
     expect(state.warnings).toEqual([expect.stringContaining('0x9')]);
     zk.write([{ type: 'delete', path: '/a' }]);
-    expect((await state.poll()).at(-1)).toEqual({ type: 'closedSession', id: 9n });
+    expect((await state.poll()).at(-1)).toEqual({ closedSessionId: 9n });
   });
 });
 

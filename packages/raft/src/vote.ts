@@ -81,8 +81,8 @@ function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void 
  * match this replica's incarnation. Otherwise, this replica must be a voter in its own configuration. A replica with a damaged log
  * never votes, because it may have lost acknowledged entries.
  */
-function mayVote(core: Core, { voterIncarnation }: Vote): boolean {
-  return voterIncarnation === undefined ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
+function mayVote(core: Core, { voterIncarnation = '' }: Vote): boolean {
+  return voterIncarnation === '' ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
 }
 
 /** Counts the candidate's own vote once it is durable. */

@@ -1,6 +1,7 @@
 import { bookmarkIntervalMs, type PartSink, type TimerHandle } from '@grove/engine';
 import { LockQueue } from '@grove/lock-rules';
-import { ErrorCode, encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
+import type { RequestOf } from '@grove/wire';
+import { ErrorCode, encodeMessage } from '@grove/wire';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
@@ -31,7 +32,7 @@ export class FollowCall implements QueueListener {
 
   constructor(
     private readonly deps: RecipeServiceDeps,
-    private readonly request: FollowHoldersRequest,
+    private readonly request: RequestOf<'FollowHolders'>,
     private readonly auth: CallerAuth,
     private readonly sink: PartSink,
   ) {}
@@ -66,7 +67,8 @@ export class FollowCall implements QueueListener {
 
   private *open(): Task<QueueView> {
     const { request, auth, deps } = this;
-    const { path, minZxid } = request;
+    const { path } = request;
+    const { minZxid } = request.call;
     // Charge one read to the caller's rate limit, which the reads of a queue bypass.
     const charged = yield* deps.calls.run({ type: 'exists', path, watch: false }, auth, 'any', { allowReadOnly: true });
     if (charged.code === ErrorCode.THROTTLEDOP) fail(charged);
@@ -77,7 +79,7 @@ export class FollowCall implements QueueListener {
   private sendIfDue(): void {
     if (this.isDone || this.isReading || this.queue === null) return;
     // An unchanged list is resent as a heartbeat, which also delivers any changes to the data of the lock nodes.
-    const heartbeatMs = Math.max(this.gapMs, bookmarkIntervalMs(this.request.heartbeatIntervalMs ?? 0));
+    const heartbeatMs = Math.max(this.gapMs, bookmarkIntervalMs(this.request.heartbeatIntervalMs));
     const dueInMs = this.sentMs + (this.hasChanges ? this.gapMs : heartbeatMs) - this.deps.ports.clock.nowMs();
     if (dueInMs > 0 || this.sink.backlogBytes() > 0) {
       this.scheduleSend(Math.max(dueInMs, this.sink.backlogBytes() > 0 ? BACKLOG_POLL_MS : 0));
@@ -133,5 +135,5 @@ function encodeList(path: string, limit: number, { children, zxid }: DetailedLis
       sessionId: stat?.ownerSessionId ?? 0,
     };
   });
-  return encodeHoldersList({ holders, count: order.nodes.length, zxid });
+  return encodeMessage('FollowHoldersResponse', { holders, count: order.nodes.length, zxid });
 }

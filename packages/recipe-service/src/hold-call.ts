@@ -1,5 +1,6 @@
 import { parseLockNode } from '@grove/lock-rules';
-import { ErrorCode, type HoldRequest, type HoldResponse, type ResultOf } from '@grove/wire';
+import { ErrorCode, type ResultOf } from '@grove/wire';
+import type { HoldRequest, HoldResponse } from './hold-messages';
 import { CONFIRMATION_TIMEOUT_MS, confirmSession, renewalOf, waitMsOf, type Confirmation } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import type { LockNodeRef } from './lock-node-cache';

@@ -1,5 +1,6 @@
 import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
-import { ErrorCode, causeOf, type HoldRequest } from '@grove/wire';
+import { ErrorCode, causeOf } from '@grove/wire';
+import type { HoldRequest } from './hold-messages';
 import type { Confirmation } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
 import { childOf } from './path-queue';

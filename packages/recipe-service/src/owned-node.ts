@@ -1,4 +1,4 @@
-import { ErrorCode, type CreateOperation, type UnaryAnswer } from '@grove/wire';
+import { ErrorCode, type CreateRequest, type UnaryAnswer } from '@grove/wire';
 import type { Confirmation, SessionKey } from './confirmation';
 import type { LockNodeKeys } from './lock-node-keys';
 import { CALLER_LEFT } from './lock-path';
@@ -27,7 +27,7 @@ export function* createOwnedNode(
   { engine, clock }: RecipeServicePorts,
   calls: TreeCalls,
   { keys, auth, own, timeoutMs, isNeeded }: NodeOwner,
-  create: Omit<CreateOperation, 'type' | 'kind'>,
+  create: Omit<CreateRequest, 'type' | 'kind'>,
   details: CallDetails,
 ): Task<{ readonly answer: UnaryAnswer<'create'>; readonly sessionId: number; readonly confirmation: Confirmation | null }> {
   let [session, confirmation]: [SessionKey | undefined, Confirmation | null] = [own, null];

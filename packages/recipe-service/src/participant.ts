@@ -1,5 +1,5 @@
 import { ErrorCode, causeOf, parentOf } from '@grove/wire';
-import type { Acl, CreateOperation, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
+import type { Acl, CreateRequest, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
 import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
@@ -11,7 +11,7 @@ import type { CallDetails } from './tree-calls';
 
 type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'id' | 'call'>;
 /** The options of the create of the caller's znode. */
-type NodeOptions = Pick<CreateOperation, 'acl' | 'parents' | 'data'> & Pick<CallDetails, 'quotaWarnsOnly'>;
+type NodeOptions = Pick<CreateRequest, 'acl' | 'parents' | 'data'> & Pick<CallDetails, 'quotaWarnsOnly'>;
 type WaitRequest = Pick<RecipeRequest<'TakeItem'>, 'timeoutMs' | 'token' | 'waitMs'>;
 
 /** The errors of a conditional write whose condition no longer holds. */

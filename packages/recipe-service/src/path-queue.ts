@@ -4,7 +4,7 @@ import {
   WatchEventTypeNumber,
   decodeWatchResponse,
   type Child,
-  type GetChildrenResult,
+  type GetChildrenResponse,
   type Stat,
   type UnaryAnswer,
 } from '@grove/wire';
@@ -278,7 +278,7 @@ export class PathQueue {
    */
   private listAllPages<T>(
     withDetails: boolean,
-    take: (result: GetChildrenResult) => readonly T[],
+    take: (result: GetChildrenResponse) => readonly T[],
     done: (result: Result<{ readonly children: readonly T[]; readonly zxid: number; readonly exists: boolean }>) => void,
   ): void {
     if (this.isShared && this.ports.engine.policyZxid !== 0) {

@@ -1,7 +1,8 @@
-import { decodeUnaryAnswer, encodeOperation, encodeUtf8, messageCodec } from '@grove/wire';
-import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
-import type { HoldRequest, HoldResponse, Operation, UnaryAnswer, UnaryKind } from '@grove/wire';
+import { decodeUnaryAnswer, encodeOperation, encodeUtf8, encodeMessage, decodeMessage } from '@grove/wire';
+import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse, Messages } from '@grove/wire';
+import type { Operation, UnaryAnswer, UnaryKind } from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
+import type { HoldRequest, HoldResponse } from './hold-messages';
 import { TestCluster } from '../../engine/src/testing/test-cluster';
 import { RecipeService, type Result, type CallerAuth } from './index';
 
@@ -67,7 +68,7 @@ export class RecipeTestCluster {
   /** Starts a call of a queue or a barrier. The request passes through its codec, which supplies the defaults. */
   start<Method extends RecipeMethod>(replica: number, method: Method, fields: Encodable<RecipeRequest<Method>>, auth = ANONYMOUS_CALLER) {
     const name = `${method}Request` as const;
-    const request = messageCodec.decode(name, messageCodec.encode(name, fields)) as RecipeRequest<Method>;
+    const request = decodeMessage(name, encodeMessage(name, fields)) as RecipeRequest<Method>;
     const call = { answer: null as Result<Encodable<RecipeResponse<Method>>> | null, cancel: () => started.cancel() };
     const started = this.holding(replica).call(method, request, auth, (response) => {
       if (call.answer !== null) throw new Error('expected one response to the call, but received two');
@@ -166,3 +167,8 @@ export function idOf(name: string): string {
 }
 
 export const tokenOf = (response: HoldResponse): number => (response.state === 'lost' ? 0 : response.token);
+
+/** Returns a message as the server receives it. */
+export function decoded<Name extends keyof Messages>(name: Name, fields: Encodable<Messages[Name]>): Messages[Name] {
+  return decodeMessage(name, encodeMessage(name, fields)) as Messages[Name];
+}

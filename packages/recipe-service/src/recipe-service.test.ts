@@ -1,8 +1,7 @@
 import { LockQueue } from '@grove/lock-rules';
-import { ErrorCode, type HoldersList } from '@grove/wire';
-import { decodeHoldersList } from '@grove/wire/dist/testing/codecs';
+import { ErrorCode, type FollowHoldersResponse, decodeMessage } from '@grove/wire';
 import type { CallerAuth } from './index';
-import { ANONYMOUS_CALLER, RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
+import { decoded, ANONYMOUS_CALLER, RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const NO_BYTES = new Uint8Array(0);
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
@@ -255,11 +254,11 @@ describe('other kinds', () => {
 });
 
 function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatIntervalMs = 0, auth = ANONYMOUS_CALLER, path = '/lock') {
-  const lists: HoldersList[] = [];
+  const lists: FollowHoldersResponse[] = [];
   const reader = { backlogBytes: 0, ended: null as number | null };
   const sink = {
     send: (part: Uint8Array) => {
-      const list = decodeHoldersList(part);
+      const list = decodeMessage('FollowHoldersResponse', part);
       if (list !== null) lists.push(list);
     },
     backlogBytes: () => reader.backlogBytes,
@@ -268,7 +267,7 @@ function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatI
   return {
     lists,
     reader,
-    stream: world.holding(replica).follow({ path, limit, heartbeatIntervalMs, minZxid: 0, credentials: [] }, auth, sink),
+    stream: world.holding(replica).follow(decoded('FollowHoldersRequest', { path, limit, heartbeatIntervalMs }), auth, sink),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { PartSink } from '@grove/engine';
-import type { FollowHoldersRequest, HoldRequest, HoldResponse, Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
+import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse, RequestOf } from '@grove/wire';
+import type { HoldRequest, HoldResponse } from './hold-messages';
 import { enterBarrier, leaveBarrier } from './double-barrier';
 import { FollowCall } from './follow-call';
 import { HoldCall } from './hold-call';
@@ -75,7 +76,7 @@ export class RecipeService {
     return runTask(serve(new Participant(deps, request, auth, znodeOf)), reply);
   }
 
-  follow(request: FollowHoldersRequest, auth: CallerAuth, sink: PartSink): { cancel(): void } {
+  follow(request: RequestOf<'FollowHolders'>, auth: CallerAuth, sink: PartSink): { cancel(): void } {
     const call = new FollowCall(this.deps, request, auth, sink);
     call.start();
     return call;

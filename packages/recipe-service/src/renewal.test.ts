@@ -1,4 +1,5 @@
-import { ErrorCode, decodeUtf8, encodeOperation, encodeUtf8, type HoldResponse } from '@grove/wire';
+import { ErrorCode, decodeUtf8, encodeOperation, encodeUtf8 } from '@grove/wire';
+import type { HoldResponse } from './hold-messages';
 import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const NO_BYTES = new Uint8Array(0);

@@ -3,7 +3,7 @@ import type { SessionResult } from '@grove/engine';
 import { REQUEST_ID_KEPT_MS } from '../../tree/src/state/request-ids';
 import { TestClient, create } from '../../engine/src/testing/test-client';
 import type { CallerAuth } from './index';
-import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
+import { decoded, RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const TIMEOUT_MS = 4_000;
 const ROOT: CallerAuth = { caller: { identities: ['x509:CN=root'] }, credentials: [] };
@@ -173,7 +173,7 @@ test('FollowHolders survives a password change, and ends when the user is remove
   let lists = 0;
   const ends: number[] = [];
   const sink = { send: () => void (lists += 1), backlogBytes: () => 0, end: (code: number) => void ends.push(code) };
-  world.holding(2).follow({ path: '/lock', limit: 0, minZxid: 0, credentials: [] }, ANN, sink);
+  world.holding(2).follow(decoded('FollowHoldersRequest', { path: '/lock' }), ANN, sink);
   world.cluster.clock.run(500);
   change([annWith('two')]);
   world.held(1, {}, ROOT);

@@ -1,4 +1,5 @@
-import { ErrorCode, type HoldRequest } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
+import type { HoldRequest } from './hold-messages';
 import type { SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import type { LockNodeKeys } from './lock-node-keys';

@@ -1,10 +1,10 @@
-import type { Acl, Identity, MultiPart, Operation, OperationResult, PastZnode, RestoreFields, ResultOf, Stat } from '@grove/wire';
+import type { Acl, Identity, MultiPart, Operation, OperationResult, PastZnode, ResultOf, Stat } from '@grove/wire';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf, inParallel } from './batches';
 import { ErrorCode } from './codes';
 import { isReserved } from './paths';
 
-export type Part = MultiPart & RestoreFields;
+export type Part = MultiPart;
 type Read = 'exists' | 'getData' | 'getAcl' | 'getChildren' | 'multiRead' | 'whoAmI' | 'sync';
 export type Write = Extract<Operation, { readonly type: 'multi' | 'setAcl' | 'advanceSequence' }>;
 export type Request = Write | Extract<Operation, { readonly type: Read }>;

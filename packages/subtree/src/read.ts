@@ -1,5 +1,5 @@
 import type { Acl, Stat } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/acl';
+import { isMasked } from '@grove/wire/dist/client/rights';
 import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';

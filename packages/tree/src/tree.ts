@@ -8,6 +8,8 @@ import {
   RESPONSE_WITHHELD,
   isMigrating,
   type RevokedCertificate,
+  OperationReader,
+  decodeMessage,
 } from '@grove/wire';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
@@ -25,7 +27,6 @@ import { MultiExecutor } from './operations/multi-executor';
 import { isRead } from './operations/operation';
 import { addRevocations, beginNewCluster, sequenceCounters } from './operations/new-cluster';
 import { OperationAudit } from './operations/operation-audit';
-import { OperationDecoder } from './operations/operation-decoder';
 import { ownedEphemerals } from './operations/owned-ephemerals';
 import { QuotaOperations } from './operations/quota-operations';
 import { Reader } from './operations/reader';
@@ -66,7 +67,6 @@ const NO_BYTES = new Uint8Array(0);
 const NO_IDENTITIES: readonly string[] = [];
 const ANYONE: ReadCaller = { sessionId: 0, identities: NO_IDENTITIES };
 const ZXID_MAX = Number.MAX_SAFE_INTEGER;
-const INT32_MAX = 0x7fffffff;
 
 /**
  * The replicated state machine: znodes, sessions, stored responses, the last entry applied from each replica, and the change history. The
@@ -86,7 +86,7 @@ export class Tree {
   readonly audit: OperationAudit;
   readonly imports: ImportView;
   private readonly state: TreeState;
-  private readonly decoder = new OperationDecoder();
+  private readonly decoder = new OperationReader();
   private readonly encoder: AnswerEncoder;
   private readonly access: AccessCheck;
   private readonly commands: CommandExecutor;
@@ -117,7 +117,7 @@ export class Tree {
     this.callers = new CallerViews(state.sessions, this.access, this.decoder);
     this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules, state);
     this.commands = new CommandExecutor(state, this.access);
-    this.sessionEntries = new SessionExecutor(state, this.decoder, this.commands);
+    this.sessionEntries = new SessionExecutor(state, this.commands);
     this.accessChanges = new AccessChanges(state);
     this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder, this.accessChanges);
     this.quotaOperations = new QuotaOperations(state.store, state.quotas, this.access, this.commands, this.encoder);
@@ -133,7 +133,7 @@ export class Tree {
     );
     this.compaction = new Compaction(state.store);
     this.verifier = new StateVerifier(state);
-    this.reaper = new ZnodeReaper(state, this.decoder, this.commands);
+    this.reaper = new ZnodeReaper(state, this.commands);
     this.imports = new ImportView(state, this.access.policyZnode);
     this.importEntries = new ImportExecutor(state, this.sessionEntries, this.access.policyZnode);
     this.multis = new MultiExecutor(state, this.commands, this.encoder, this.audit);
@@ -848,20 +848,9 @@ export class Tree {
   }
 
   private raiseFeatureLevel(entry: EntryView): number {
-    const decoder = this.decoder;
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    let level = 0;
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        level = decoder.takeNumber();
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed || level > INT32_MAX) {
-      return ErrorCode.MARSHALLINGERROR;
-    }
-    this.state.raiseFeatureLevel(level);
+    const raised = decodeMessage('peer.FeatureLevelRaised', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (raised === null || raised.level < 0) return ErrorCode.MARSHALLINGERROR;
+    this.state.raiseFeatureLevel(raised.level);
     return ErrorCode.OK;
   }
 

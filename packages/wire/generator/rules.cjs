@@ -1,147 +1,133 @@
 // @ts-check
 'use strict';
 /**
- * What the generated codecs need to know beyond proto/. A message of grove.peer.v1 is named `peer.Message`. A field is named
- * `Message.field`; `Message.*` names all of its fields.
+ * What the generator needs to know beyond proto/. A new field needs no entry. A message outside grove.v1 is named with a prefix, such as
+ * `peer.Vote`. A field is named `Message.field`, and `*` stands for either part.
  */
 
 /** @type {(message: string, ...fields: string[]) => string[]} */
 const fieldsOf = (message, ...fields) => fields.map((field) => `${message}.${field}`);
 
-/** The methods whose request and response get a codec, together with the messages that these contain. See also `lastOccurrenceOnly`. */
-exports.methods = [
-  ...['OpenSession', 'KeepAlive', 'CloseSession', 'GetServerInfo', 'Watch', 'Hold', 'FollowHolders'],
-  ...['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'],
-  ...['Status', 'InitializeCluster', 'ListMembers', 'ChangeMembers', 'TransferLeadership', 'SaveSnapshot', 'TerminateSession'],
-  ...['ListSessions', 'ListTraffic', 'Examine', 'RecordBackup'],
-  ...['GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff', 'Restore', 'PurgeHistory'],
-];
-
-/** The other messages that get a codec, besides the requests and results of operations. */
-exports.messages = [
-  ...['ImportStateRequest', 'ImportStateResponse', 'RelayRequest', 'RelayResponse'],
-  ...['peer.ControlRequest', 'peer.AppendRequest', 'peer.SnapshotRequest'],
-  ...['peer.RelayRequest', 'peer.RelayResponse', 'peer.ReadMissedEventsRequest', 'peer.ReadMissedEventsResponse'],
-  ...['peer.SessionOpened', 'peer.SessionAttached', 'peer.SessionAuthenticated', 'peer.SessionsExpired', 'peer.SilentSessions'],
-  ...['peer.ZnodesReaped', 'peer.FeatureLevelRaised'],
-];
-
-/**
- * If a field that is not a list occurs several times, every occurrence must be valid. These fields, and all fields of the messages of
- * `methods`, are the exception: only their last occurrence is decoded.
- */
-exports.lastOccurrenceOnly = ['CreateRequest.kind', 'AddWatchRequest.mode', 'RemoveWatchesRequest.type', 'CheckWatchesRequest.type'];
-
-/** Messages that the hot path also uses, and their decoded types. message-codec.ts calls their hand-written codecs. */
-exports.handWritten = {
-  Acl: "import('../client/acl').Acl",
-  Identity: "import('../client/acl').Identity",
-  Credential: "import('../client/acl').Credential",
-  Stat: "import('../client/stat').Stat",
-  CallOptions: "Required<import('../client/call-options').CallOptions>",
+/** @type {Record<string, string>} The messages and enums whose TypeScript type has another name. */
+exports.typeNames = {
+  ...{ GetServerInfoResponse: 'ServerInfo', StatusResponse: 'ReplicaStatus', ExamineResponse: 'Examination', Member: 'ClusterMember' },
+  ...{ ChangeMembersResponse: 'Membership', SnapshotHeader: 'SavedSnapshotHeader', GetHistoryInfoResponse: 'HistoryInfo' },
+  ...{ ListTrafficResponse: 'Traffic', ListSessionsResponse: 'SessionsPage', EventType: 'WatchEventType', WatchEvent: 'ReceivedEvent' },
+  ...{ 'peer.Progress': 'PeerProgress', 'peer.RelayRequest': 'PeerRelayRequest', 'peer.RelayResponse': 'PeerRelayResponse' },
+  ...{ 'peer.MembershipChange': 'PeerMembershipChange' },
 };
 
-/** Fields that use a generated codec despite `handWritten`. Unlike other methods, Watch accepts negative numbers in its CallOptions. */
-exports.notHandWritten = ['WatchRequest.call', 'CallOptions.credentials'];
-
-/** The message types and the fields that decode as an empty message if they are absent. All others decode as null. */
-exports.neverNull = [
-  ...['CallOptions', 'Credential', 'HistoryPoint', 'HistoryRange', 'Quota', 'TrafficShare'],
-  ...['SetAclResponse.stat', 'GetAclResponse.stat', 'AdvanceSequenceResponse.stat'],
-];
-
-/** Fields that are treated as `optional` although they are not declared so, and are therefore written even if they are zero. */
-exports.optional = ['ImportedSession.id'];
-
-/** Enums that decode as camelCase names. An unspecified or unknown value makes the message malformed. Other enums decode as numbers. */
-exports.namedEnums = [
-  'Role',
-  'HoldState',
-  'ChangeType',
-  'ChangeCause',
-  'RestoreAction',
-  'NodeKind',
-  'EventType',
-  'WatchMode',
-  'WatcherType',
-];
-
-/** Named enums whose unspecified value is valid, and what it decodes as. */
-exports.unspecified = { NodeKind: 'persistent', WatcherType: null };
-
-/** Expected versions. Both absence and -1 mean any version, and decode as null. */
-exports.versions = ['DeleteRequest.version', 'SetDataRequest.version', 'CheckRequest.version', 'SetAclRequest.aversion'];
-
-/** Fields whose property has another name. */
+/** @type {Record<string, string>} The fields whose property has another name. */
 exports.renamed = {
   'RemoveWatchesRequest.type': 'watcherType',
   'CheckWatchesRequest.type': 'watcherType',
   'SetWatchesRequest.asZookeeper': 'asZooKeeper',
+  'CallOptions.consistency': 'linearizable',
 };
 
-/** Lists that are written packed. Others are not, because older clients read TrafficShare.session_ids only in the unpacked encoding. */
-exports.packed = ['AddWatchRequest.types', 'peer.SessionsExpired.*', 'peer.SilentSessions.*'];
-
-/** Enum fields that are read like an int64 that must not be negative, instead of being truncated to 32 bits. */
-exports.unsigned = ['ImportStateRequest.exportStep'];
-
-/** The int64 fields that may be negative. In any other, a negative value makes the message malformed. */
-exports.signed = [
-  ...['OpenSessionResponse.*', 'KeepAliveRequest.*', 'KeepAliveResponse.*', 'CloseSessionRequest.*', 'CloseSessionResponse.*'],
-  ...['GetServerInfoResponse.*', 'StatusResponse.*', 'SnapshotHeader.*', 'SessionDetails.*', 'ExamineResponse.figures'],
-  ...['ChangeMembersRequest.version', 'Moment.*', 'HistoryPoint.*', 'Change.timeMs', 'CallOptions.*'],
-  ...['CreateRequest.*', 'DeleteRequest.*', 'PutRequest.*', 'SetAclRequest.*', 'GetAllChildrenNumberResponse.*', 'Quota.*', 'QuotaUse.*'],
-  ...['peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'PutItemRequest.delayMs', 'ReleaseItemRequest.*'],
+/**
+ * Encoding throws if one of these fields is missing, so that a mistake in untyped code cannot send an empty ACL or a quota of 0. `*` stands
+ * only for the requests of operations here. Their other fields are `sparse`.
+ */
+exports.required = [
+  ...fieldsOf('*', 'path', 'prefix', 'data', 'kind', 'sequential', 'version', 'aversion', 'parts', 'quota', 'credential', 'next', 'mode'),
+  ...fieldsOf('SetWatchesRequest', 'relativeZxid', 'dataPaths', 'existsPaths', 'childPaths', 'persistentPaths', 'persistentRecursivePaths'),
+  ...['SetAclRequest.acl', ...fieldsOf('Acl', 'rights', 'identity'), ...fieldsOf('Identity', 'scheme', 'id')],
+  ...[...fieldsOf('Credential', 'scheme', 'credential'), ...fieldsOf('Quota', 'countHard', 'countSoft', 'bytesHard', 'bytesSoft')],
 ];
 
-/** Fields that are omitted from the decoded object if they are zero, false or empty. An `optional` field is omitted if absent. */
-exports.omittedIfZero = [
-  ...['GetServerInfoResponse.clusterId', 'StatusResponse.clusterId', 'StatusResponse.observer', 'SnapshotHeader.clusterUuid'],
-  'StatusResponse.notUpReason',
-  ...['peer.Probe.joinsOnly', 'peer.PeerHello.featureLevelMin', 'peer.Progress.receivedMessages', 'peer.DigestSamples.hasOlderVoter'],
-  ...['Member.observer', 'Member.replaced', 'ChangeMembersResponse.dryRun'],
+/** The fields that the TypeScript API documents as absent, rather than zero, false, empty or null. */
+exports.sparse = [
+  ...['GetDataResponse.noData', 'Child.noData', 'SubtreeNode.noData', 'SubtreeNode.unreadable', '*.nextPageToken', '*.clientName'],
+  ...['DeleteResponse.deleted', 'GetChildrenResponse.entries', 'SessionDetails.identities', 'ListTrafficResponse.identities'],
+  ...fieldsOf('WatchEvent', 'cursor', 'data', 'stat', 'previousData', 'dataAbsent', 'previousDataAbsent', 'noData', 'noPreviousData'),
+  ...fieldsOf('WatchResponse', 'clearPrefixes', 'consistent', 'clusterId'),
+  ...fieldsOf('StatusResponse', 'clusterId', 'observer', 'notUpReason', 'importPhase', 'returnedZxid'),
+  ...fieldsOf('GetHistoryInfoResponse', 'dataCopies', 'mayHideZnodes', 'liftedDenials'),
   ...fieldsOf('ChangeMembersRequest', 'featureLevel', 'observing', 'promoting', 'replacing'),
-  ...fieldsOf('WatchRequest', 'initialState', 'maxDepth'),
-  ...fieldsOf('WatchResponse', 'clearPrefixes', 'consistent'),
-  ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
-  ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies', 'RestoreRequest.allowPartial'],
-  ...['SessionDetails.clientName', 'SessionDetails.identities', 'TrafficShare.clientName'],
-  ...['GetHistoryInfoRequest.path', 'ImportStateRequest.lastSourceZxid'],
-  ...fieldsOf('CreateRequest', 'ttlMs', 'acl', 'parents', 'noData', 'forRecipe'),
-  ...fieldsOf('DeleteRequest', 'subtree', 'expectedMzxid', 'breakLocks'),
-  ...fieldsOf('PutRequest', 'acl', 'parents', 'expectedMzxid', 'forRecipe'),
-  ...fieldsOf('GetChildrenRequest', 'pageSize', 'pageToken', 'withData', 'withStat', 'skipTag'),
-  ...fieldsOf('GetSubtreeRequest', 'pageSize', 'pageToken', 'withoutData', 'maxDepth', 'ephemeralOnly'),
-  ...fieldsOf('AddWatchRequest', 'types', 'withData', 'withPreviousData'),
-  ...fieldsOf('SetWatchesRequest', 'cursor', 'persistentWatches', 'asZookeeper'),
-  ...['SetDataRequest.noData', 'SetAclRequest.expectedCzxid', 'RemoveWatchesRequest.type', 'CheckWatchesRequest.type'],
-  ...['peer.Vote.voterIncarnation', 'peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'peer.MembershipChangeReply.dryRun'],
-  ...fieldsOf('peer.TimeoutNow', 'checksDisk', 'leaderBytesPerSecond'),
-  ...fieldsOf('peer.SessionReport', 'leaderPriority', 'connectedMembers', 'canWait'),
-  ...['peer.SessionReportReply.index', 'peer.Probe.settings', 'peer.ProbeReply.closed'],
-  ...fieldsOf('peer.SnapshotChunk', 'confirmed', 'source'),
-  ...fieldsOf('peer.SessionAttached', 'superuser', 'generation'),
+  ...['ChangeMembersResponse.dryRun', 'Member.observer', 'Member.replaced', 'ExamineResponse.settings', 'ExamineResponse.peerCas'],
+  ...['ListChangesRequest.writer', 'RestoreRequest.allowPartial'],
+  ...[
+    'GetServerInfoResponse.clusterId',
+    'SnapshotHeader.clusterUuid',
+    'ImportStateRequest.exportStep',
+    'ImportStateRequest.lastSourceZxid',
+  ],
 ];
 
-/** Fields that are encoded but not decoded, because another field implies their value or only the tree's decoder needs them. */
-exports.writeOnly = [
-  ...['PastZnode.unreadable', 'CreateRequest.nextSequence'],
-  ...fieldsOf('DeleteRequest', 'expectedAversion', 'asOwner'),
-  ...fieldsOf('CheckRequest', 'expectedAversion', 'expectedCzxid'),
+/** The fields that the reference of the TypeScript API leaves out, because only Grove's own tools set them. */
+exports.internal = fieldsOf('*', 'forRecipe', 'nextSequence', 'expectedAversion', 'expectedCzxid', 'asOwner');
+
+/** The fields for which an empty value differs from none, although they are not declared `optional`. */
+exports.optional = ['WatchEvent.data', 'WatchEvent.previousData'];
+
+/** Expected versions. Both absence and -1 mean any version, and decode as null. */
+exports.versions = [
+  ...['DeleteRequest.version', 'SetDataRequest.version', 'CheckRequest.version', 'SetAclRequest.aversion', '*.expectedAversion'],
+  'ChangeMembersRequest.version',
 ];
+
+/** @type {Record<string, string>} The fields that are computed from the message `m` when it is encoded, and are not decoded. */
+exports.derived = { 'Acl.noRights': 'm.rights === 0', 'PastZnode.unreadable': 'm.stat === null' };
+
+/** The message fields that decode as an empty message if they are absent, by type or by name. All others decode as null. */
+exports.neverNull = [
+  ...['CallOptions', 'Credential', 'Identity', 'HistoryPoint', 'HistoryRange', 'Quota', 'TrafficShare', 'ExamineResponse.status'],
+  'PersistentWatch.watch',
+  ...['Create', 'Exists', 'GetData', 'SetData', 'Put', 'GetChildren', 'SetAcl', 'GetAcl', 'AdvanceSequence'].map(
+    (of) => `${of}Response.stat`,
+  ),
+];
+
+/** The int64 fields of requests and of peer messages that may be negative. In their other fields, a negative value is malformed. */
+exports.signed = [
+  ...['CreateRequest.ttlMs', '*.expectedMzxid', '*.expectedCzxid', 'Quota.*', 'ChangeMembersRequest.version', 'Moment.*'],
+  ...['PutItemRequest.delayMs', 'ReleaseItemRequest.*', '*.wallMs'],
+];
+
+/** The enums that decode as numbers. The others decode as camelCase names. */
+exports.numericEnums = ['ErrorCode', 'peer.EntryKind'];
+
+/** @type {Record<string, Record<number, unknown>>} What some values of an enum decode as. Otherwise, the value 0 is like an unknown one. */
+exports.enumValues = {
+  NodeKind: { 0: 'persistent' },
+  HoldKind: { 0: 'exclusive' },
+  Consistency: { 0: false, 1: undefined, 2: true },
+};
+
+/** @type {Record<string, unknown>} What an unknown enum value decodes as. In other fields, it makes the message malformed. */
+exports.unknownValues = {
+  ...{ 'Stat.kind': 'unknown', 'WatchEvent.type': null, 'HoldRequest.kind': null },
+  ...{ 'Finding.severity': 'problem', 'RelayFailure.kind': 'unsupported', 'StatusResponse.importPhase': undefined },
+  ...{ 'CallOptions.consistency': false, 'Request.consistency': false },
+};
 
 const relayed = ['status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership', 'getHistoryInfo', 'recordBackup'];
 
-/** Message fields that stay encoded. A recursive field must be listed here, so that the input cannot control the depth of the stack. */
+/** The message fields that stay encoded. A recursive field must be listed here, so that the input cannot control the depth of the stack. */
 exports.opaque = [
-  'ChangeMembersRequest.dryRun',
-  'CompleteItemRequest.parts',
-  ...fieldsOf('RelayRequest', ...relayed),
-  ...fieldsOf('RelayResponse', ...relayed),
+  ...['ChangeMembersRequest.dryRun', 'CompleteItemRequest.parts'],
+  ...[...fieldsOf('RelayRequest', ...relayed), ...fieldsOf('RelayResponse', ...relayed)],
 ];
 
-/**
- * The maximum number of elements that are decoded from each list of a message. Each limit exceeds the length of any valid list, so the
- * server still rejects a truncated list.
- */
+/** @type {Record<string, number>} How many elements of a message's lists are kept. The server rejects a list of this length. */
 exports.listLengthMax = { ChangeMembersRequest: 100, CallOptions: 1_000 };
+
+/** @type {Record<string, string[]>} The messages that also get a view, with the length-delimited fields and oneofs that the view decodes. */
+exports.views = {
+  ...{ SessionRequest: ['start', 'ping'], Request: [], Item: [], Answer: ['message', 'cause', 'missedEvents'], WatchEvent: [] },
+  ...{ MultiPartResult: [], MultiReadPartResult: [], SubtreeNode: [], AddWatchRequest: [], Stat: [], Acl: [], Identity: [], Quota: [] },
+};
+
+/**
+ * The views that reject a field of the wrong wire type, and an integer that does not fit. The state machine has always read these
+ * messages like that, and must replay old logs identically.
+ */
+exports.strictViews = ['Acl', 'Identity', 'Quota'];
+
+/** @type {Record<string, string>} The fields that share a property of `OperationView`, because the tree treats them alike. */
+exports.viewNames = {
+  'GetEphemeralsRequest.prefix': 'path',
+  'SetAclRequest.aversion': 'version',
+  'AdvanceSequenceRequest.next': 'nextSequence',
+};

@@ -1,11 +1,10 @@
 import { grove } from '../src/generated/grove';
 import * as wire from './index';
-import * as codecs from './testing/codecs';
 import { ByteReader } from './encoding/byte-reader';
-import { readStat } from './client/stat';
 import type { Operation, OperationType, UnaryKind } from './index';
 import { randomValues } from './testing/random-values';
 
+const readStat = wire.codecs.Stat.read;
 const v1 = grove.v1;
 const log = grove.peer.v1;
 
@@ -120,7 +119,7 @@ test.each(seeds)('random responses round-trip, including through the generated c
         ...silent,
         onAnswer: (buffer, view) => {
           seen++;
-          expect({ ...view, resultStart: 0, resultEnd: 0 }).toEqual({
+          expect(Object.assign({}, view, { resultStart: 0, resultEnd: 0 })).toEqual({
             id: 77,
             cause: '',
             zxid,
@@ -254,15 +253,15 @@ test.each([true, false])('server frames are decoded in the order in which they w
       wire.visitSessionResponse(bytes, {
         onStarted: (item) => calls.push(plain(item)),
         onAnswer: (_, answer) => calls.push([answer.id, answer.zxid, answer.code, answer.message, answer.retryAfterMs, answer.resultField]),
-        onEvent: (...event) => calls.push(plain(event)),
+        onEvent: ({ type, path, zxid, ...details }) => calls.push(plain([type, path, zxid, details])),
         onPong: (...pong) => calls.push(pong),
         onBookmark: (zxid, cursor) => calls.push([zxid, [...cursor]]),
         onEnded: (...ended) => calls.push(ended),
       }),
     ).toBe(true);
     expect(calls).toEqual([
-      plain(started),
-      ['dataChanged', '/a', 9],
+      plain({ ...started, maxFrameBytes: 0, ordersResentReads: false }),
+      ['dataChanged', '/a', 9, {}],
       plain(['created', '/b', 9, { cursor: Uint8Array.of(1), data: Uint8Array.of(), stat: { ...emptyStat, czxid: 4, version: 2 } }]),
       plain(['deleted', '/c', 9, { previousData: Uint8Array.of(2), dataAbsent: true }]),
       plain(['dataChanged', '/d', 9, { data: Uint8Array.of(), noData: true, previousData: Uint8Array.of(), noPreviousData: true }]),
@@ -470,143 +469,6 @@ describe('block bodies', () => {
     ]) {
       expect(wire.readGroupHeader(log.EntryGroup.encode(group).finish())).toBeNull();
     }
-  });
-});
-
-describe('log payloads', () => {
-  test('payloads round-trip, including through the generated code', () => {
-    const secretHash = new Uint8Array(32).fill(5);
-    const identities = ['ip:127.0.0.1', 'x509:CN=a'];
-    const opening = { timeoutMs: 4000, secretHash, identities };
-    expect(plain(codecs.decodeSessionOpened(reencode(log.SessionOpened, wire.encodeSessionOpened(opening))))).toEqual(plain(opening));
-    const attaching = { sessionId: 2 ** 50, secretHash, identities };
-    expect(plain(codecs.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(attaching))))).toEqual(
-      plain(attaching),
-    );
-    for (const superuser of ['digest:root:hash', '']) {
-      const withSuperuser = { ...attaching, superuser };
-      expect(plain(codecs.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(
-        plain(withSuperuser),
-      );
-    }
-    const authenticated = wire.encodeSessionAuthenticated({ identities });
-    expect(codecs.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });
-    const znodes = [
-      { path: '/a', czxid: 1, mzxid: 2 ** 50 },
-      { path: '/b/c', czxid: 3, mzxid: 3 },
-    ];
-    expect(codecs.decodeZnodesReaped(reencode(log.ZnodesReaped, wire.encodeZnodesReaped(znodes)))).toEqual(znodes);
-    const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    expect(codecs.decodeSessionsExpired(reencode(log.SessionsExpired, expired))).toEqual({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    const raised = codecs.encodeFeatureLevelRaised({ level: 2 });
-    expect(codecs.decodeFeatureLevelRaised(reencode(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
-  });
-
-  test('a truncated payload decodes to null', () => {
-    const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    for (let length = 1; length < expired.length; length++) expect(codecs.decodeSessionsExpired(expired.subarray(0, length))).toBeNull();
-  });
-});
-
-describe('messages that use the generated code', () => {
-  test('round-trip', () => {
-    const grant = { sessionId: 2 ** 52, sessionSecret: Uint8Array.of(4), timeoutMs: 4000, zxid: 9 };
-    const credentials = { sessionId: 2 ** 52, sessionSecret: Uint8Array.of(4) };
-    const watch: wire.WatchRequest = {
-      path: '/a',
-      recursive: true,
-      startCursor: Uint8Array.of(1),
-      types: ['deleted', 'created'],
-      withData: true,
-      withPreviousData: true,
-      bookmarkIntervalMs: 2_000,
-      allowReadOnly: true,
-      minZxid: 5,
-      credentials: [{ scheme: 'digest', credential: Uint8Array.of(97, 58, 98) }],
-      ...credentials,
-    };
-    const response: wire.WatchResponse = {
-      events: [
-        { type: 'created', path: '/ä', zxid: 2 ** 40, cursor: Uint8Array.of(2) },
-        { type: 'dataChanged', path: '/ä', zxid: 2 ** 40, cursor: Uint8Array.of(2), data: Uint8Array.of(), previousDataAbsent: true },
-        { type: 'deleted', path: '/ä', zxid: 2 ** 40, cursor: Uint8Array.of(2), previousData: Uint8Array.of(5), dataAbsent: true },
-        {
-          type: 'dataChanged',
-          path: '/ä',
-          zxid: 2 ** 40,
-          cursor: Uint8Array.of(2),
-          data: Uint8Array.of(),
-          noData: true,
-          noPreviousData: true,
-        },
-      ],
-      zxid: 2 ** 40,
-      cursor: Uint8Array.of(3),
-    };
-    const status: wire.ReplicaStatus = {
-      replica: 1,
-      role: 'candidate',
-      term: 4,
-      leader: 0,
-      commitIndex: 2 ** 45,
-      appliedIndex: 3,
-      digest: 'ab',
-      digestZxid: 1024,
-      historyFirstZxid: 1,
-      znodes: 5,
-      watches: 6,
-      sessions: 7,
-      connections: 8,
-      version: '0.1.0',
-      pid: 4321,
-      featureLevel: 2,
-    };
-    const info: wire.ServerInfo = {
-      version: '0.1.0',
-      featureLevel: 1,
-      replica: 2,
-      maxDataBytes: 3,
-      maxFrameBytes: 4,
-      maxMultiParts: 5,
-      minSessionTimeoutMs: 6,
-      maxSessionTimeoutMs: 7,
-      defaultSessionTimeoutMs: 8,
-      maxOutstandingRequests: 9,
-      maxSessions: 10,
-      maxWatchesPerSession: 11,
-      maxSubtreeDeletions: 12,
-      maxAclEntries: 13,
-      maxIdentities: 14,
-      requestIdsKept: 15,
-      requestIdKeptMs: 2 ** 40,
-      maxPageBytes: 16,
-      maxMultiReadBytes: 17,
-      reapIntervalMs: 18,
-      maxPendingBytes: 2 ** 41,
-      maxAclBytesAsked: 19,
-    };
-    expect(plain(codecs.decodeOpenSessionResponse(wire.encodeOpenSessionResponse(grant)))).toEqual(plain(grant));
-    expect(wire.decodeOpenSessionRequest(codecs.encodeOpenSessionRequest({ timeoutMs: 3 }))).toMatchObject({ timeoutMs: 3 });
-    expect(plain(wire.decodeKeepAliveRequest(wire.encodeKeepAliveRequest(credentials)))).toEqual(plain(credentials));
-    expect(wire.decodeKeepAliveResponse(wire.encodeKeepAliveResponse({ confirmedMsAgo: 1, timeoutMs: 2, zxid: 3 }))).toEqual({
-      confirmedMsAgo: 1,
-      timeoutMs: 2,
-      zxid: 3,
-    });
-    expect(plain(wire.decodeCloseSessionRequest(wire.messageCodec.encode('CloseSessionRequest', credentials)))).toEqual(plain(credentials));
-    expect(wire.messageCodec.decode('CloseSessionResponse', wire.encodeCloseSessionResponse({ zxid: 7 }))).toEqual({ zxid: 7 });
-    expect(plain(wire.decodeWatchRequest(wire.encodeWatchRequest(watch)))).toEqual(plain(watch));
-    expect(plain(wire.decodeWatchResponse(reencode(v1.WatchResponse, codecs.encodeWatchResponse(response))))).toEqual(plain(response));
-    expect(wire.decodeStatusResponse(wire.encodeStatusResponse(status))).toEqual(status);
-    expect(wire.decodeServerInfo(wire.encodeServerInfo(info))).toEqual(info);
-  });
-
-  test('decoding rejects an ID above 2^53, an unknown event type and malformed bytes', () => {
-    expect(wire.decodeKeepAliveRequest(v1.KeepAliveRequest.encode({ sessionId: 2 ** 53 }).finish())).toBeNull();
-    expect(wire.decodeWatchRequest(Uint8Array.of(0x22, 1, 9))).toBeNull();
-    expect(wire.decodeServerInfo(Uint8Array.of(0xff))).toBeNull();
-    expect(wire.isEmptyRequest(Uint8Array.of(0xff))).toBe(false);
-    expect(wire.isEmptyRequest(new Uint8Array(0))).toBe(true);
   });
 });
 

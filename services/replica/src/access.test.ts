@@ -91,7 +91,7 @@ describe('client authentication', () => {
     options: Partial<CallOptions> = {},
   ): Promise<unknown> {
     const client = new Client(`localhost:${ports.clientPort}`, callers[callerName]);
-    const plain: CallOptions = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, ...options };
+    const plain = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, ...options };
     const request = Buffer.from(encodeUnaryRequest(operation, plain));
     const method = `/grove.v1.CoordinationService/${operation.type.charAt(0).toUpperCase()}${operation.type.slice(1)}`;
     return new Promise((resolve) => {

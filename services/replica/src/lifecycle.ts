@@ -398,9 +398,9 @@ export class Replica {
     const { engine, processId: process } = this;
     const volume = { incarnation: engine?.incarnation ?? '', volumeAge: engine?.volumeAge ?? null };
     const lineage = engine?.lineage ?? null;
-    const affiliation = engine?.affiliation !== undefined && { affiliation: engine.affiliation };
-    const membership = lineage === null ? { joins: true } : { lineage };
-    return { replica, cluster, featureLevel, featureLevelMin, process, ...volume, ...affiliation, ...membership };
+    const { clusterUuid = '', incarnations: memberIncarnations = [] } = engine?.affiliation ?? {};
+    const membership = lineage === null ? { joins: true } : { lineageId: lineage.id, earlierLineageIds: lineage.earlierIds };
+    return { replica, cluster, featureLevel, featureLevelMin, process, ...volume, clusterUuid, memberIncarnations, ...membership };
   }
 
   /** Returns the reason why the replica is not ready, or null if it is ready. */

@@ -109,7 +109,7 @@ export class FleetSession implements SessionResponseVisitor {
     this.observe(zxid);
   }
 
-  onEvent(_type: unknown, _path: string, zxid: number): void {
+  onEvent({ zxid }: { readonly zxid: number }): void {
     if (zxid > this.lastEventZxid) this.events += 1;
     else this.repeats += 1;
     this.lastEventZxid = Math.max(this.lastEventZxid, zxid);

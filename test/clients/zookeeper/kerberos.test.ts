@@ -107,7 +107,7 @@ function replaceKeytab(id: number, source: string): void {
       envOf: (_dataDir, id) => ({ ...envs[id], GROVE_KERBEROS_KEYTAB: keytabOf(id) }),
     });
     const importer = new StateImporter(cluster.endpoints(), { auth: superuser.auth });
-    await importer.send({ runId: 1, sequence: 1, sourceZxid: 1, changes: [{ type: 'session', session: IMPORTED_SESSION }], finish: true });
+    await importer.send({ runId: 1, sequence: 1, sourceZxid: 1, changes: [{ session: IMPORTED_SESSION }], finish: true });
     importer.close();
     root = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
     await root.create('/hbase', '', { acl: [{ rights: 31, identity: { scheme: 'sasl', id: 'hbase' } }] });

@@ -30,7 +30,7 @@ export interface LoggedOrigin {
 /** Encodes the body of a block (a batch of log entries) that contains a single entry. */
 export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedEntry, clockOffsetMs: number | null = null): Uint8Array {
   const writer = new ByteWriter(256);
-  if (clockOffsetMs !== null) writer.presentIntegerField(3, clockOffsetMs);
+  if (clockOffsetMs !== null) writer.integerField(3, clockOffsetMs, true);
   writer.integerField(1, timeMs);
   const group = writer.beginMessage(2);
   writer.integerField(1, origin.replica);
@@ -47,7 +47,7 @@ export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedE
   if (entry.requestId !== undefined) writer.presentBytesField(7, entry.requestId);
   writer.presentBytesField(8, entry.operation);
   writer.zigzagField(9, entry.refusalCode ?? 0);
-  for (const identity of entry.caller ?? []) writer.presentStringField(10, identity);
+  for (const identity of entry.caller ?? []) writer.stringField(10, identity, true);
   writer.booleanField(11, entry.quotaWarnsOnly ?? false);
   writer.integerField(12, entry.lockSessionId ?? 0);
   writer.integerField(13, entry.responseBytesMax ?? 0);

@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@grove/test-kit';
-import { EntryKind, encodeImportBatch, type ExportStep, type ImportChange } from '@grove/wire';
+import { EntryKind, type ExportStep, type ImportChange, encodeMessage } from '@grove/wire';
 import type { LoggedEntry } from './entry-bytes';
 
 const OWNER = 0x0123_4567_89ab_cdefn;
@@ -7,7 +7,6 @@ const OWNER = 0x0123_4567_89ab_cdefn;
 /** Returns the entries of a migration from ZooKeeper, for a tree that has no znodes of its own. */
 export function randomImport(random: SeededRandom): LoggedEntry[] {
   const znode = (path: string, kind: 'persistent' | 'ephemeral' | 'container' | 'ttl'): ImportChange => ({
-    type: 'znode',
     znode: {
       path,
       kind,
@@ -20,12 +19,12 @@ export function randomImport(random: SeededRandom): LoggedEntry[] {
     },
   });
   const batches: readonly ImportChange[][] = [
-    [{ type: 'session', session: { id: OWNER, timeoutMs: 6_000 } }, znode('/q', 'persistent'), znode('/e', 'persistent')],
+    [{ session: { id: OWNER, timeoutMs: 6_000 } }, znode('/q', 'persistent'), znode('/e', 'persistent')],
     [znode('/e/x0', 'ephemeral'), znode('/q/container', 'container'), znode('/q/ttl', 'ttl')],
   ];
   return batches.map((changes, n) => ({
     kind: EntryKind.import,
-    operation: encodeImportBatch({
+    operation: encodeMessage('ImportStateRequest', {
       runId: 7,
       sequence: n + 1,
       sourceZxid: 1,
@@ -42,7 +41,15 @@ export function randomExport(random: SeededRandom): LoggedEntry[] {
   const steps: readonly ExportStep[] = ['claim', 'freeze', random.pick(['cancel', 'handOver'] as const)];
   return steps.map((exportStep, n) => ({
     kind: EntryKind.import,
-    operation: encodeImportBatch({ runId: 8, sequence: n + 1, sourceZxid: 1, lastSourceZxid: 2, changes: [], finish: false, exportStep }),
+    operation: encodeMessage('ImportStateRequest', {
+      runId: 8,
+      sequence: n + 1,
+      sourceZxid: 1,
+      lastSourceZxid: 2,
+      changes: [],
+      finish: false,
+      exportStep,
+    }),
     caller: ['super:'],
   }));
 }

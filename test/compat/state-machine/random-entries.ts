@@ -1,18 +1,4 @@
-import {
-  EntryKind,
-  encodeOperation,
-  encodeSessionAttached,
-  encodeSessionAuthenticated,
-  encodeSessionOpened,
-  encodeSessionsExpired,
-  encodeZnodesReaped,
-  isWrite,
-  type Acl,
-  type MultiPart,
-  type Operation,
-  type RestoreFields,
-} from '@grove/wire';
-import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
+import { EntryKind, encodeOperation, isWrite, type Acl, type MultiPart, type Operation, encodeMessage } from '@grove/wire';
 import { CLOSING_MARKER, Feature, ZOOKEEPER_MARKER, type Tree } from '@grove/tree';
 import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
@@ -78,7 +64,7 @@ export class RandomEntries {
   }
 
   private raise(): LoggedEntry {
-    return { kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level: this.featureLevel }) };
+    return { kind: EntryKind.feature, operation: encodeMessage('peer.FeatureLevelRaised', { level: this.featureLevel }) };
   }
 
   private get hasPolicies(): boolean {
@@ -136,8 +122,13 @@ export class RandomEntries {
     if (at < 0.05 || this.sessions.length === 0) return this.sessionOpen();
     if (at < 0.08) return this.sessionAttach();
     if (at < 0.1) return this.sessionExpire(tree);
-    if (at < 0.12) return { kind: EntryKind.reap, operation: encodeZnodesReaped(tree.reapable(this.timeMs, 3)) };
-    if (at < 0.125) return { kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level: random.below(this.featureLevel + 1) }) };
+    if (at < 0.12)
+      return { kind: EntryKind.reap, operation: encodeMessage('peer.ZnodesReaped', { znodes: tree.reapable(this.timeMs, 3) }) };
+    if (at < 0.125)
+      return {
+        kind: EntryKind.feature,
+        operation: encodeMessage('peer.FeatureLevelRaised', { level: random.below(this.featureLevel + 1) }),
+      };
     if (at < 0.13) return { kind: EntryKind.clock, operation: new Uint8Array(0) };
     if (at < 0.14) return { kind: random.pick(LATER_KINDS), operation: random.bytes(random.below(20)) };
     if (at < 0.17 && this.requests.length > 0) return random.pick(this.requests);
@@ -156,13 +147,13 @@ export class RandomEntries {
   private sessionOpen(): LoggedEntry {
     const { random } = this;
     const identities = random.chance(0.5) ? [random.pick(ADDRESSES)] : [];
-    const operation = encodeSessionOpened({ timeoutMs: 4_000 + random.below(30_000), secretHash: SECRET, identities });
+    const operation = encodeMessage('peer.SessionOpened', { timeoutMs: 4_000 + random.below(30_000), secretHash: SECRET, identities });
     return { kind: EntryKind.sessionOpen, operation };
   }
 
   private sessionAttach(): LoggedEntry {
     const { random } = this;
-    const operation = encodeSessionAttached({
+    const operation = encodeMessage('peer.SessionAttached', {
       sessionId: random.pick(this.sessions),
       secretHash: random.chance(0.9) ? SECRET : random.bytes(32),
       identities: [random.pick(ADDRESSES)],
@@ -176,7 +167,7 @@ export class RandomEntries {
     const { random } = this;
     const sessionIds = [random.pick(this.sessions), random.pick(this.sessions)];
     const generations = sessionIds.map((id) => (tree.session(id)?.generation ?? 1) - (random.chance(0.3) ? 1 : 0));
-    return { kind: EntryKind.sessionExpire, operation: encodeSessionsExpired({ sessionIds, generations }) };
+    return { kind: EntryKind.sessionExpire, operation: encodeMessage('peer.SessionsExpired', { sessionIds, generations }) };
   }
 
   /** Returns a write without a session sequence number. Some have a request ID, which may be repeated later. */
@@ -216,7 +207,7 @@ export class RandomEntries {
     const kind = random.next();
     if (kind < 0.05) return { ...numbers, kind: EntryKind.noop, operation: new Uint8Array(0), refusalCode: random.pick([-125, -127, -8]) };
     if (kind < 0.1) {
-      const operation = encodeSessionAuthenticated({ identities: [this.identity()] });
+      const operation = encodeMessage('peer.SessionAuthenticated', { identities: [this.identity()] });
       return { ...numbers, kind: EntryKind.sessionAuth, operation };
     }
     if (kind < 0.11) return { ...numbers, kind: EntryKind.command, operation: encodeOperation({ type: 'close' }) };
@@ -256,7 +247,7 @@ function withEmptyData(operation: Operation): Operation {
 
 /** Adds the conditions and the sequence counter that take effect from feature level 5, and the delete as owner of level 7. */
 function withRestoreFields(operation: Operation, random: SeededRandom): Operation {
-  const fields = (): RestoreFields =>
+  const fields = () =>
     random.pick([
       { nextSequence: 1 + random.below(100) },
       { expectedAversion: random.below(2) },

@@ -1,8 +1,7 @@
 import * as tree from '@grove/tree';
 import { decodeAnswer } from '@grove/tree/dist/testing/tree-driver';
 import * as wire from '@grove/wire';
-import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
-import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
+import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodeUtf8, type Operation, encodeMessage } from '@grove/wire';
 import { ReleasedFile, releasedProgram } from '../release';
 import { appendTo, encodeBlock, encodeWithNoData, type LoggedEntry } from './entry-bytes';
 
@@ -52,7 +51,7 @@ const aclWithoutIdentity = (): LoggedEntry => {
 function apply(version: typeof current, level: number, entries: readonly LoggedEntry[]): { message: string; digest: string } {
   const state = new version.tree.Tree({ maxDataBytes: 1 << 20, maxMultiParts: 5_000, historyMaxBytes: 1 << 22 });
   const outcome: tree.Outcome = { disposition: 'applied', code: 0, answer: data, repeated: false };
-  for (const entry of [{ kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level }) }, ...entries]) {
+  for (const entry of [{ kind: EntryKind.feature, operation: encodeMessage('peer.FeatureLevelRaised', { level }) }, ...entries]) {
     version.wire.visitBlockBody(encodeBlock(1_000, { replica: 1, epoch: 1, number: state.appliedZxid + 1 }, entry), 1, {
       onTime: () => undefined,
       onEntry: (origin, view) => state.apply(state.appliedZxid + 1, 1_000, origin, view, outcome),
@@ -105,7 +104,10 @@ test.each<[string, LoggedEntry[]]>([
   [
     'cannot create the znode: one of its ancestors is ephemeral',
     [
-      { kind: EntryKind.sessionOpen, operation: wire.encodeSessionOpened({ timeoutMs: 10_000, secretHash: new Uint8Array(32) }) },
+      {
+        kind: EntryKind.sessionOpen,
+        operation: wire.encodeMessage('peer.SessionOpened', { timeoutMs: 10_000, secretHash: new Uint8Array(32) }),
+      },
       create('/a'),
       create('/zookeeper/quota/a', { kind: 'ephemeral' }, { sessionId: 2 }),
       quota('/a'),

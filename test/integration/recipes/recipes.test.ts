@@ -4,9 +4,10 @@ import { ErrorCode, GroveError } from '@grove/client';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
 import { seededRandom, testSeed } from '@grove/test-kit';
-import { type HoldKind, type HoldRequest, type HoldResponse } from '@grove/wire';
-import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
+import { type HoldKind } from '@grove/wire';
+import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
 import { until } from '../../cluster/until';
+import { decodeHoldResponse, encodeHoldRequest } from '../../locks/hold-codec';
 
 /** All tests share one replica and use separate paths. */
 let grove: LocalCluster;

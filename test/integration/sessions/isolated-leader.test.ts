@@ -3,12 +3,12 @@ import { connect } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
 import { unaryCall } from '../../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
-import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire/dist/testing/codecs';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import { withPartitionableCluster } from '../replication/partitionable-cluster';
+import { decodeHoldResponse, encodeHoldRequest } from '../../locks/hold-codec';
 
 const TIMEOUT_MS = 4_000;
 /** A client relies on its session for this long after the leader has confirmed the session. */

@@ -30,7 +30,7 @@ const sockets: Socket[] = [];
 function znode(path: string, fields: Partial<ImportedZnode> = {}): ImportChange {
   const zxids = { czxid: EPOCH + 1, mzxid: EPOCH + 1, pzxid: EPOCH + 1, ctimeMs: 1, mtimeMs: 1 };
   const counters = { version: 0, creations: 0, aversion: 0 };
-  return { type: 'znode', znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...zxids, ...counters, ...fields } };
+  return { znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...zxids, ...counters, ...fields } };
 }
 
 function portOf(replica: number): number {
@@ -110,7 +110,7 @@ test('the ZooKeeper ports are closed during the import, and are bound after it o
   const importer = new StateImporter(cluster.endpoints(), { auth: superuser.auth });
   const sessions = Object.entries({ ...ID, closing: CLOSING });
   const changes: ImportChange[] = [
-    ...sessions.map(([, id]): ImportChange => ({ type: 'session', session: { id, timeoutMs: 120_000 } })),
+    ...sessions.map(([, id]): ImportChange => ({ session: { id, timeoutMs: 120_000 } })),
     ...sessions.map(([name, owner]) => znode(`/${name}`, { kind: 'ephemeral', owner })),
     znode('/same', { mzxid: SEEN, pzxid: SEEN }),
     znode('/changed', { mzxid: MISSED, version: 1 }),

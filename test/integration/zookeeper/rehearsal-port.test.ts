@@ -24,11 +24,11 @@ const sockets: Socket[] = [];
 
 function znode(path: string, fields: Partial<ImportedZnode>): ImportChange {
   const stat = { czxid: ZXID, mzxid: ZXID, pzxid: ZXID, ctimeMs: 1, mtimeMs: 1, version: 0, creations: 0, aversion: 0 };
-  return { type: 'znode', znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...stat, ...fields } };
+  return { znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...stat, ...fields } };
 }
 
 function lockOf(owner: bigint): ImportChange[] {
-  return [{ type: 'session', session: { id: owner, timeoutMs: 120_000 } }, znode(`/lock-${owner}`, { kind: 'ephemeral', owner })];
+  return [{ session: { id: owner, timeoutMs: 120_000 } }, znode(`/lock-${owner}`, { kind: 'ephemeral', owner })];
 }
 
 const send = (changes: ImportChange[], finish = false): Promise<unknown> =>

@@ -1,7 +1,7 @@
 import { MigrationError, ZooKeeperState, type LoadOptions, type ServerFiles } from '@grove/migration';
 import { Tree } from '@grove/tree';
 import { TEST_LIMITS, TreeDriver } from '@grove/tree/dist/testing/tree-driver';
-import { EntryKind, ErrorCode, encodeImportBatch, type ImportBatch, type ImportChange } from '@grove/wire';
+import { EntryKind, ErrorCode, type ImportBatch, type ImportChange, encodeMessage } from '@grove/wire';
 import { pause } from '../../cluster/until';
 
 const POLL_MS = 15;
@@ -63,8 +63,8 @@ export class Follower {
   }
 
   private sendAll(): void {
-    this.send(this.state.sessions().map((session) => ({ type: 'session', session })));
-    this.send([...this.state.znodes()].map((znode) => ({ type: 'znode', znode })));
+    this.send(this.state.sessions().map((session) => ({ session })));
+    this.send([...this.state.znodes()].map((znode) => ({ znode })));
   }
 
   private send(changes: readonly ImportChange[]): void {
@@ -73,7 +73,7 @@ export class Follower {
     for (let start = 0; start < changes.length; start += BATCH_CHANGES) {
       const sequence = this.batches.length + 1;
       const batch = { runId: 1, sequence, sourceZxid, changes: changes.slice(start, start + BATCH_CHANGES), finish: false };
-      const { code, answer } = this.driver.entry(EntryKind.import, encodeImportBatch(batch));
+      const { code, answer } = this.driver.entry(EntryKind.import, encodeMessage('ImportStateRequest', batch));
       if (code !== ErrorCode.OK) throw new Error(`the state machine refused a batch: ${answer?.message ?? code}`);
       this.batches.push(batch);
     }

@@ -159,7 +159,7 @@ function highestZxid(frame: Uint8Array): number {
     onAnswer: (_frame, { zxid }) => {
       highest = Math.max(highest, zxid);
     },
-    onEvent: (_type, _path, zxid) => {
+    onEvent: ({ zxid }) => {
       highest = Math.max(highest, zxid);
     },
   });

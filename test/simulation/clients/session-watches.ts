@@ -100,7 +100,7 @@ export class SessionWatches {
     }
   }
 
-  private addOneShot(operation: Extract<Operation, { readonly watch: boolean }>, code: number): void {
+  private addOneShot(operation: Extract<Operation, { readonly type: 'exists' | 'getData' | 'getChildren' }>, code: number): void {
     const { type, path } = operation;
     const kind = oneShotOf(type, code);
     if (kind !== null) this.core.watches.addOneShot(kind, path, this.listenerOf(kind, path));

@@ -1,4 +1,4 @@
-import type { Acl, CreateOperation, MultiPart, Operation, Quota, ReadPart, WatcherType } from '@grove/wire';
+import type { Acl, CreateRequest, MultiPart, Operation, Quota, ReadPart, WatcherType } from '@grove/wire';
 import { bytesOf } from '../history';
 import type { SeededRandom } from '@grove/test-kit';
 
@@ -173,7 +173,7 @@ export class Workload {
   }
 
   /** Sets a quota by writing its znode directly, as ZooKeeper's shell does. */
-  private quotaZnode(): CreateOperation | Extract<Operation, { readonly type: 'setData' | 'delete' }> {
+  private quotaZnode(): CreateRequest | Extract<Operation, { readonly type: 'setData' | 'delete' }> {
     const { random } = this;
     const path = this.quotaPath();
     const { countHard, countSoft, bytesHard, bytesSoft } = this.quota();
@@ -263,13 +263,13 @@ export class Workload {
     return { type: this.random.pick(['getData', 'exists', 'getChildren'] as const), path: this.wPath() };
   }
 
-  private numbered(path: string): CreateOperation {
+  private numbered(path: string): CreateRequest {
     return { type: 'create', path, ...this.value(), kind: 'persistent', sequential: true };
   }
 
-  private create(): CreateOperation {
+  private create(): CreateRequest {
     const { random } = this;
-    const plain: CreateOperation = { ...this.numbered(this.wPath()), sequential: false };
+    const plain: CreateRequest = { ...this.numbered(this.wPath()), sequential: false };
     const create = random.chance(0.3) ? { ...plain, parents: true } : plain;
     const kind = random.next();
     if (kind < 0.15) return { ...create, kind: 'container' };

@@ -1,5 +1,5 @@
 import type { ClientSink, EngineApi, SessionStream } from '@grove/engine';
-import { decodeKeepAliveRequest, encodeKeepAliveResponse } from '@grove/wire';
+import { encodeMessage, decodeMessage } from '@grove/wire';
 
 /** The replica's side of a client connection, which is the part that the gRPC server plays in production. */
 export type ClientService = (engine: EngineApi, sink: ClientSink) => SessionStream;
@@ -16,9 +16,9 @@ export const zookeeperService: ClientService = (engine, sink) =>
 /** Serves one KeepAlive call per frame. A failed call ends the connection. */
 export const keepAliveService: ClientService = (engine, sink) => ({
   receive: (frame) => {
-    const request = decodeKeepAliveRequest(frame);
+    const request = decodeMessage('KeepAliveRequest', frame);
     if (request === null) throw new Error('the client sent a malformed KeepAliveRequest');
-    engine.keepAlive(request, (result) => (result.ok ? sink.send(encodeKeepAliveResponse(result.value)) : sink.end()));
+    engine.keepAlive(request, (result) => (result.ok ? sink.send(encodeMessage('KeepAliveResponse', result.value)) : sink.end()));
   },
   disconnected: () => {},
 });

@@ -4,7 +4,7 @@ import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
 import { RecipeService, type Result } from '@grove/recipe-service';
 import { Recipes, Sessions } from '@grove/recipes';
-import { messageCodec } from '@grove/wire';
+import { encodeMessage, decodeMessage } from '@grove/wire';
 
 /**
  * A client process that runs the real recipes code, including its promises, in virtual time. After a pause, it resumes as Node does: it
@@ -95,7 +95,7 @@ export class SimulatedProcess {
   private readonly callRecipeService: RecipeTransport = (endpoint, method, bytes, timeoutMs, signal) => {
     const replica = this.run.cluster.replica(Number(endpoint));
     const { engine, generation } = replica;
-    const request = messageCodec.decode(`${method}Request`, bytes);
+    const request = decodeMessage(`${method}Request`, bytes);
     return new Promise((resolve, reject) => {
       let call: { cancel(): void } | undefined;
       const toReplica = (fire: () => void): void =>
@@ -108,7 +108,7 @@ export class SimulatedProcess {
       signal.addEventListener('abort', abandon);
       const reply = (result: Result<object>): void => {
         this.run.cluster.clock.cancel(timer as Parameters<TestCluster['clock']['cancel']>[0]);
-        if (result.ok) resolve(messageCodec.encode(`${method}Response`, result.value));
+        if (result.ok) resolve(encodeMessage(`${method}Response`, result.value));
         else reject(new GroveError(result.code, '', result.message, 0, result.retryAfterMs));
       };
       toReplica(() => {

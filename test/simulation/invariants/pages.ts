@@ -1,4 +1,4 @@
-import type { GetChildrenOperation } from '@grove/wire';
+import type { GetChildrenRequest } from '@grove/wire';
 import type { ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
 import { textOrNone, type RequestRecord, type ObservedResponse } from '../history';
 import type { ReplayResult } from '../replay';
@@ -12,7 +12,7 @@ import { sameValue, show } from './same-value';
  */
 export function checkListing(
   request: RequestRecord,
-  operation: GetChildrenOperation,
+  operation: GetChildrenRequest,
   response: ObservedResponse,
   replayed: ReplayResult,
 ): string | null {

@@ -1,5 +1,4 @@
-import { EntryKind, visitBlockBody } from '@grove/wire';
-import { decodeSessionOpened, decodeSessionsExpired } from '@grove/wire/dist/testing/codecs';
+import { EntryKind, visitBlockBody, decodeMessage } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
@@ -73,9 +72,9 @@ export class SessionExpiry {
       onEntry: (_origin, { kind, buffer, operationStart, operationEnd }) => {
         zxid++;
         if (kind === EntryKind.sessionOpen) {
-          this.timeouts.set(zxid, decodeSessionOpened(buffer, operationStart, operationEnd)?.timeoutMs ?? 0);
+          this.timeouts.set(zxid, decodeMessage('peer.SessionOpened', buffer, operationStart, operationEnd)?.timeoutMs ?? 0);
         } else if (kind === EntryKind.sessionExpire) {
-          const expired = decodeSessionsExpired(buffer, operationStart, operationEnd);
+          const expired = decodeMessage('peer.SessionsExpired', buffer, operationStart, operationEnd);
           for (const id of expired?.sessionIds ?? []) if (!exists(id) && !this.expiredIds.has(id)) this.onExpired(id, block.term);
         }
       },

@@ -36,14 +36,14 @@ export class ImportSource {
     const id = BigInt.asIntN(64, (BigInt(this.random.below(256)) << 56n) + BigInt(this.zxid));
     const session = { id, timeoutMs: this.random.pick([2_000, 4_000, 6_000]) };
     this.sessions.set(id, session);
-    this.changes.push({ type: 'session', session });
+    this.changes.push({ session });
   }
 
   private closeSession(): void {
     const id = this.random.pick([...this.sessions.keys()]);
     for (const { path, owner } of [...this.znodes.values()]) if (owner === id) this.delete(path);
     this.sessions.delete(id);
-    this.changes.push({ type: 'closedSession', id });
+    this.changes.push({ closedSessionId: id });
   }
 
   private create(): void {
@@ -75,13 +75,13 @@ export class ImportSource {
 
   private put(znode: ImportedZnode): void {
     this.znodes.set(znode.path, znode);
-    this.changes.push({ type: 'znode', znode });
+    this.changes.push({ znode });
   }
 
   /** Deletes a znode unless it has children. */
   private delete(path: string): void {
     if ([...this.znodes.keys()].some((other) => other.startsWith(`${path}/`))) return;
     this.znodes.delete(path);
-    this.changes.push({ type: 'deletedZnode', path });
+    this.changes.push({ deletedPath: path });
   }
 }

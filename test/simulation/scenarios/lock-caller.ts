@@ -1,5 +1,6 @@
 import type { RecipeService } from '@grove/recipe-service';
-import type { HoldKind, HoldRequest, HoldResponse } from '@grove/wire';
+import type { HoldKind } from '@grove/wire';
+import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
 import { Phase, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-replica';

@@ -16,7 +16,11 @@ export type SubtreeFault = keyof typeof SUBTREE_FAULTS;
 export function plantedRequest(request: Request, fault: SubtreeFault | null): Request {
   if (fault === null || request.type !== 'multi') return request;
   const planted = (part: Part): Part => {
-    const { expectedAversion, expectedCzxid, nextSequence, ...plain } = part;
+    const { expectedAversion, expectedCzxid, nextSequence, ...plain } = part as Part & {
+      expectedAversion?: number;
+      expectedCzxid?: number;
+      nextSequence?: number;
+    };
     if (fault === 'copy-not-checked' && plain.type === 'check') return { ...plain, version: null };
     if (
       fault === 'acl-change-ignored' &&

@@ -171,7 +171,7 @@ export class HistoryCalls {
   }
 
   /** A session carries its identities. A client that connected in read-only mode has no session yet, and sends its credentials. */
-  private async callOptions(signal: AbortSignal): Promise<CallOptions> {
+  private async callOptions(signal: AbortSignal): Promise<Partial<CallOptions>> {
     const { core, auth } = this.connection;
     const credentials = await credentialsWithin(core.id === 0 ? auth : [], this.unavailableMsMax, signal);
     return { ...core.credentials, credentials, linearizable: false, minZxid: 0, allowReadOnly: core.state === 'CONNECTED_READ_ONLY' };

@@ -63,7 +63,7 @@ export class Chroot {
           childPaths: all(operation.childPaths),
           persistentPaths: all(operation.persistentPaths),
           persistentRecursivePaths: all(operation.persistentRecursivePaths),
-          persistentWatches: operation.persistentWatches?.map((watch) => this.partToServer(watch)) ?? [],
+          persistentWatches: operation.persistentWatches?.map(({ watch }) => ({ watch: this.partToServer(watch) })) ?? [],
         };
       default:
         return 'path' in operation ? this.partToServer(operation) : operation;

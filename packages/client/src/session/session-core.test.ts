@@ -505,7 +505,7 @@ describe('watches', () => {
     last.started({ zxid: 60 }).flush();
     clock.runDeferred();
     const watch = { type: 'addWatch', path: '/a', mode: 'persistent', types: ['deleted', 'created'], withData: true };
-    expect(last.requests[0]?.operation).toMatchObject({ persistentPaths: [], persistentWatches: [watch] });
+    expect(last.requests[0]?.operation).toMatchObject({ persistentPaths: [], persistentWatches: [{ watch }] });
     last
       .answer(last.requests[0], 60)
       .event(2, '/a', 61)

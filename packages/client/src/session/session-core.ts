@@ -1,15 +1,5 @@
-import { ErrorCode, closeOperation, clusterIdOf, decodeOperation, errorName } from '@grove/wire';
-import type {
-  AnswerView,
-  DecodedEvent,
-  EventDetails,
-  MultiPart,
-  Operation,
-  OperationType,
-  SessionResponseVisitor,
-  SessionStarted,
-  WatchEventType,
-} from '@grove/wire';
+import { ErrorCode, closeOperation, clusterIdOf, decodeOperation, errorName, isKnownEvent } from '@grove/wire';
+import type { AnswerView, KnownEvent, MultiPart, Operation, OperationType, SessionResponseVisitor, SessionStarted } from '@grove/wire';
 import { detachEvent } from './buffer-views';
 import { Chroot } from './chroot';
 import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
@@ -446,7 +436,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.adoptCluster(attempt);
     attempt.acceptedAtMs = this.ports.clock.nowMs();
     attempt.isReadOnly = started.readOnly;
-    attempt.operationBytesMax = operationBytesMax(started.maxFrameBytes);
+    attempt.operationBytesMax = operationBytesMax(started.maxFrameBytes || undefined);
     if (this.sessionId === 0) {
       this.sessionId = started.sessionId;
       // Copy the bytes: Buffer's `slice` returns a view that retains the entire frame.
@@ -513,15 +503,16 @@ export class SessionCore implements SessionResponseVisitor {
       request.nextWriteSequence = 0;
       this.request(request);
     } else if (view.missedEvents === null) this.deliver(request, this.response.show(frame, view));
-    else this.deliverWithEvents(request, this.response.show(frame, view), view.missedEvents);
+    else this.deliverWithEvents(request, this.response.show(frame, view), view.missedEvents.filter(isKnownEvent));
   }
 
   /** Delivers the response to an overtaken request, and queues the events that its watch has had since then. */
-  private deliverWithEvents(request: PendingRequest, response: Answer, missed: readonly DecodedEvent[]): void {
+  private deliverWithEvents(request: PendingRequest, response: Answer, missed: readonly KnownEvent[]): void {
     const added = this.watches.addedBy(() => this.deliver(request, response));
-    for (const { type, path, zxid, details } of missed) {
+    for (const received of missed) {
+      const { zxid } = received;
       this.position.observe(zxid);
-      const event = this.eventOf(type, path, zxid, details);
+      const event = this.eventOf(received);
       if (event === null) continue;
       detachEvent(event);
       if (request.type !== 'addWatch') this.overtaken.delay({ event, dueZxid: 0, oneShot: this.watches.takeOneShot(event), targets: [] });
@@ -539,14 +530,15 @@ export class SessionCore implements SessionResponseVisitor {
     return true;
   }
 
-  onEvent(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): void {
+  onEvent(received: KnownEvent): void {
+    const { zxid } = received;
     if (this.attempt === null || !this.deliverDelayed(0) || this.order.holds(zxid, 'callback')) return;
-    this.position.observeEvent(zxid, details?.cursor);
-    const event = this.eventOf(type, serverPath, zxid, details);
+    this.position.observeEvent(zxid, received.cursor);
+    const event = this.eventOf(received);
     if (event === null) return;
     const oneShot = this.watches.takeOneShot(event);
     const targets = this.watches.targetsOf(event);
-    if (details !== undefined && oneShot.length + targets.length > 0) detachEvent(event);
+    if (oneShot.length + targets.length > 0) detachEvent(event);
     if (targets.length > 0 && this.overtaken.delaysEvents) {
       this.overtaken.delay({ event: { ...event }, dueZxid: zxid, oneShot: [], targets });
       this.dispatch(event, oneShot, []);
@@ -554,9 +546,10 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /** Returns null for an event outside the chroot. */
-  private eventOf(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): SessionWatchEvent | null {
-    const path = this.chroot === null ? serverPath : this.chroot.toClient(serverPath);
-    return path === null ? null : { type, path, zxid, ...details };
+  private eventOf(event: KnownEvent): SessionWatchEvent | null {
+    if (this.chroot === null) return event;
+    const path = this.chroot.toClient(event.path);
+    return path === null ? null : { ...event, path };
   }
 
   /** Calls the listeners of an event. Adds to `listeners`. */

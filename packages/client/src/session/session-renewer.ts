@@ -1,4 +1,4 @@
-import { decodeKeepAliveResponse, encodeKeepAliveRequest } from '@grove/wire';
+import { encodeMessage, decodeMessage } from '@grove/wire';
 import type { EndpointRotation } from './endpoint-rotation';
 import type { LivenessLimits } from './liveness-limits';
 import type { ClientClock, ClientConnection, ClientTransport } from './ports';
@@ -59,7 +59,7 @@ export class SessionRenewer {
     this.connection ??= this.open(nowMs);
     this.sentAtMs = nowMs;
     this.nextCallAtMs = nowMs + this.limits.confirmationMs / 2;
-    this.connection?.send(encodeKeepAliveRequest(this.session.credentials));
+    this.connection?.send(encodeMessage('KeepAliveRequest', this.session.credentials));
   }
 
   close(): void {
@@ -87,7 +87,7 @@ export class SessionRenewer {
 
   private onResponse(bytes: Uint8Array): void {
     const { sentAtMs } = this;
-    const response = decodeKeepAliveResponse(bytes);
+    const response = decodeMessage('KeepAliveResponse', bytes);
     if (sentAtMs === null || response === null) {
       this.skipEndpoint();
       return;

@@ -1,4 +1,4 @@
-import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
+import type { AddWatchRequest, EventDetails, SetWatchesRequest, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
 import type { EventAccessors } from './data-accessors';
 
 /** A change reported by one of the session's watches. Listeners receive it with {@link EventAccessors}. */
@@ -15,7 +15,7 @@ export interface SessionWatchEvent extends EventDetails {
 export type WatchListener = (event: SessionWatchEvent & EventAccessors) => void;
 
 /** The event options of a persistent watch. */
-export type PersistentOptions = Pick<AddWatchOperation, 'types' | 'withData' | 'withPreviousData'>;
+export type PersistentOptions = Pick<AddWatchRequest, 'types' | 'withData' | 'withPreviousData'>;
 
 /**
  * The callbacks of a persistent watch. `onLost` reports that events were missed and the watch was removed (COMPACTED).
@@ -216,9 +216,9 @@ export class WatchRegistry {
   }
 
   /** Builds the requests that restore all watches from `relativeZxid`: persistent watches first, then one-shot watches. */
-  setWatches(relativeZxid: number, cursor?: Uint8Array): SetWatchesOperation[] {
+  setWatches(relativeZxid: number, cursor?: Uint8Array): SetWatchesRequest[] {
     const lists: Record<PathList, string[]>[] = [];
-    const watches: AddWatchOperation[][] = [];
+    const watches: AddWatchRequest[][] = [];
     let bytes = 0;
     const listFor = (path: string): Record<PathList, string[]> => {
       let list = lists[lists.length - 1];
@@ -252,7 +252,7 @@ export class WatchRegistry {
     put('existsPaths', this.oneShot.exists.keys());
     put('childPaths', this.oneShot.child.keys());
     return lists.map((list, index) => {
-      const persistentWatches = watches[index] ?? [];
+      const persistentWatches = (watches[index] ?? []).map((watch) => ({ watch }));
       return {
         type: 'setWatches',
         relativeZxid,
@@ -264,7 +264,7 @@ export class WatchRegistry {
   }
 
   /** Records that a SetWatches request completed at `zxid`. */
-  answered(request: SetWatchesOperation, zxid: number): void {
+  answered(request: SetWatchesRequest, zxid: number): void {
     this.replayedCounts.clear();
     const hasPersistent =
       request.persistentPaths.length + request.persistentRecursivePaths.length + (request.persistentWatches?.length ?? 0) > 0;
@@ -274,7 +274,7 @@ export class WatchRegistry {
   }
 
   /** Removes the persistent watches of a failed SetWatches request and returns their listeners. */
-  lose(request: SetWatchesOperation): PersistentListener[] {
+  lose(request: SetWatchesRequest): PersistentListener[] {
     const lost: PersistentListener[] = [];
     const lose = (registry: Registry<PersistentListener>, path: string): void => {
       lost.push(...(registry.get(path) ?? []));
@@ -282,7 +282,8 @@ export class WatchRegistry {
     };
     for (const path of request.persistentPaths) lose(this.persistent, path);
     for (const path of request.persistentRecursivePaths) lose(this.recursive, path);
-    for (const { mode, path } of request.persistentWatches ?? []) lose(mode === 'persistent' ? this.persistent : this.recursive, path);
+    for (const { watch } of request.persistentWatches ?? [])
+      lose(watch.mode === 'persistent' ? this.persistent : this.recursive, watch.path);
     return lost;
   }
 

@@ -14,14 +14,12 @@ interface Encoded {
 
 const unimplemented = (): FakeReply<never> => [wire.ErrorCode.UNIMPLEMENTED];
 
-function serve<Request, Response extends object>(
-  decoded: { readonly call: CallOptions; readonly request?: Request } | null,
-  script: Script<Request, Response>,
-  encode: (response: Response) => Uint8Array,
-): Encoded {
+function serve<Request, Response extends object>(method: wire.MethodName, bytes: Uint8Array, script: Script<Request, Response>): Encoded {
+  const decoded = wire.decodeMessage(`${method}Request`, bytes);
   if (decoded === null) throw new Error('the client sent a malformed history request');
-  const { call, request } = decoded;
-  return { call, request, reply: script(request as Request).map((item) => (typeof item === 'object' ? encode(item) : item)) };
+  const { call, ...request } = decoded as Request & { readonly call: CallOptions };
+  const reply = script(request as Request).map((item) => (typeof item === 'object' ? wire.encodeMessage(`${method}Response`, item) : item));
+  return { call, request, reply };
 }
 
 /** The HistoryService of a FakeServer. Tests assign a script to each method that they use. */
@@ -35,12 +33,12 @@ export class FakeHistory {
   purge: Script<void, { readonly zxid: number }> = unimplemented;
 
   readonly methods: Readonly<Record<string, (bytes: Uint8Array) => Encoded>> = {
-    GetHistoryInfo: (bytes) => serve(wire.decodeGetHistoryInfoRequest(bytes), this.info, wire.encodeGetHistoryInfoResponse),
-    ListChanges: (bytes) => serve(wire.decodeListChangesRequest(bytes), this.changes, wire.encodeListChangesResponse),
-    ReadAt: (bytes) => serve(wire.decodeReadAtRequest(bytes), this.readAt, wire.encodeReadAtResponse),
-    Diff: (bytes) => serve(wire.decodeDiffRequest(bytes), this.diff, wire.encodeDiffResponse),
-    Restore: (bytes) => serve(wire.decodeRestoreRequest(bytes), this.restore, wire.encodeRestoreResponse),
-    PurgeHistory: (bytes) => serve(wire.decodePurgeHistoryRequest(bytes), this.purge, wire.encodePurgeHistoryResponse),
+    GetHistoryInfo: (bytes) => serve('GetHistoryInfo', bytes, this.info),
+    ListChanges: (bytes) => serve('ListChanges', bytes, this.changes),
+    ReadAt: (bytes) => serve('ReadAt', bytes, this.readAt),
+    Diff: (bytes) => serve('Diff', bytes, this.diff),
+    Restore: (bytes) => serve('Restore', bytes, this.restore),
+    PurgeHistory: (bytes) => serve('PurgeHistory', bytes, this.purge),
   };
 }
 

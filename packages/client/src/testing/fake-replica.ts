@@ -1,11 +1,4 @@
-import {
-  SessionResponseBuilder,
-  decodeOperation,
-  encodeAnswer,
-  encodeKeepAliveResponse,
-  visitSessionRequest,
-  withClusterId,
-} from '@grove/wire';
+import { SessionResponseBuilder, decodeOperation, encodeAnswer, visitSessionRequest, withClusterId, encodeMessage } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import type { ClientClock, ClientConnection, ClientTransport, ConnectionEvents } from '../session';
@@ -198,7 +191,7 @@ export class FakeKeepAlive {
   respond(confirmedMsAgo: number, zxid = 0): void {
     if (!this.isCalled) return;
     this.isCalled = false;
-    this.events.onFrame(encodeKeepAliveResponse({ confirmedMsAgo, timeoutMs: 10_000, zxid }));
+    this.events.onFrame(encodeMessage('KeepAliveResponse', { confirmedMsAgo, timeoutMs: 10_000, zxid }));
   }
 }
 

@@ -2,26 +2,19 @@ import { Server, ServerCredentials, Metadata } from '@grpc/grpc-js';
 import type { MethodDefinition, ServerDuplexStream, ServerWritableStream, ServiceDefinition } from '@grpc/grpc-js';
 import {
   ErrorCode,
-  ErrorTrailer,
   SessionResponseBuilder,
-  decodeMembershipChange,
   decodeOperation,
-  decodeSaveSnapshotRequest,
-  decodeWatchRequest,
   encodeAnswer,
-  encodeMembership,
-  encodeSavedSnapshotChunk,
-  encodeSavedSnapshotEnd,
-  encodeSavedSnapshotHeader,
-  encodeServerInfo,
   encodeStatusDetails,
-  encodeStatusResponse,
   errorName,
   grpcStatusOf,
-  isTransient,
   visitSessionRequest,
+  encodeMessage,
+  decodeMessage,
+  membershipChangeIn,
+  ErrorTrailer,
+  isTransient,
 } from '@grove/wire';
-import { encodeWatchResponse } from '@grove/wire/dist/testing/codecs';
 import type {
   ClusterMember,
   DryRun,
@@ -31,6 +24,7 @@ import type {
   SavedSnapshotHeader,
   WatchEvent,
   WatchRequest,
+  CallOptions,
 } from '@grove/wire';
 import { asBuffer, identity, methods } from '../grpc-channel';
 import { stubOf } from '../stubs';
@@ -96,7 +90,7 @@ export interface FakeSnapshot {
 export class FakeServer {
   readonly tree = new FakeTree();
   readonly history = new FakeHistory();
-  readonly watchRequests: WatchRequest[] = [];
+  readonly watchRequests: (WatchRequest & CallOptions)[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
   membership: Membership = { version: 7, featureLevel: 8, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
   /**
@@ -143,7 +137,7 @@ export class FakeServer {
       },
       status: (_call: unknown, done: (error: null, response: Buffer) => void) => done(null, asBuffer(this.status())),
       listMembers: (_call: unknown, done: (error: object | null, response?: Buffer) => void) => {
-        if (this.listCode === 0) done(null, asBuffer(encodeMembership(this.membership)));
+        if (this.listCode === 0) done(null, asBuffer(encodeMessage('ChangeMembersResponse', this.membership)));
         else if (this.listCode !== null) done(failure(this.listCode, 'refused'));
       },
       saveSnapshot: (stream: ServerWritableStream<Buffer, Buffer>) => this.onSaveSnapshot(stream),
@@ -151,7 +145,8 @@ export class FakeServer {
         const code = this.change(call.request);
         const { dryRun } = this;
         const isDryRun = this.changes[this.changes.length - 1]?.dryRun === true && dryRun !== null;
-        if (code === 0) done(null, asBuffer(encodeMembership({ ...this.membership, ...(isDryRun ? { dryRun } : {}) })));
+        if (code === 0)
+          done(null, asBuffer(encodeMessage('ChangeMembersResponse', { ...this.membership, ...(isDryRun ? { dryRun } : {}) })));
         else done(failure(code, 'refused'));
       },
     });
@@ -174,7 +169,7 @@ export class FakeServer {
   }
 
   sendWatchResponse(events: readonly WatchEvent[], zxid: number, cursor: Uint8Array): void {
-    for (const stream of this.watchStreams) stream.write(asBuffer(encodeWatchResponse({ events, zxid, cursor })));
+    for (const stream of this.watchStreams) stream.write(asBuffer(encodeMessage('WatchResponse', { events, zxid, cursor })));
   }
 
   endWatches(code: number): void {
@@ -202,9 +197,10 @@ export class FakeServer {
   }
 
   private change(request: Buffer): number {
-    const requestedChange = decodeMembershipChange(request);
-    if (requestedChange === null) throw new Error('the client sent a malformed ChangeMembersRequest');
-    const { change, call } = requestedChange;
+    const message = decodeMessage('ChangeMembersRequest', request);
+    const change = membershipChangeIn(message);
+    if (message === null || change === null) throw new Error('the client sent a malformed ChangeMembersRequest');
+    const { call } = message;
     const users = call.credentials.map(({ credential }) => Buffer.from(credential).toString());
     this.changes.push({ ...change, users });
     const code = this.changeCodes.shift() ?? 0;
@@ -227,17 +223,17 @@ export class FakeServer {
   }
 
   private onWatch(stream: ServerWritableStream<Buffer, Buffer>): void {
-    const request = decodeWatchRequest(stream.request);
+    const request = decodeMessage('WatchRequest', stream.request);
     if (request === null) throw new Error('the client sent a malformed WatchRequest');
-    this.watchRequests.push(request);
+    this.watchRequests.push({ ...request, ...request.call });
     this.watchStreams.add(stream);
     stream.on('cancelled', () => this.watchStreams.delete(stream));
-    stream.write(asBuffer(encodeWatchResponse({ events: [], zxid: this.tree.zxid, cursor: Uint8Array.of(1) })));
+    stream.write(asBuffer(encodeMessage('WatchResponse', { events: [], zxid: this.tree.zxid, cursor: Uint8Array.of(1) })));
   }
 
   private onSaveSnapshot(stream: ServerWritableStream<Buffer, Buffer>): void {
-    const call = decodeSaveSnapshotRequest(stream.request);
-    if (call === null) throw new Error('the client sent a malformed SaveSnapshotRequest');
+    const call = decodeMessage('SaveSnapshotRequest', stream.request)?.call;
+    if (call === undefined) throw new Error('the client sent a malformed SaveSnapshotRequest');
     this.snapshotUsers.push(call.credentials.map(({ credential }) => Buffer.from(credential).toString()).join());
     const { snapshot } = this;
     if (snapshot === null) {
@@ -245,15 +241,16 @@ export class FakeServer {
       return;
     }
     const { header, chunks, breaksAfter = Infinity, stopsAfter = Infinity } = snapshot;
-    stream.write(asBuffer(encodeSavedSnapshotHeader(header)));
-    for (const chunk of chunks.slice(0, Math.min(breaksAfter, stopsAfter))) stream.write(asBuffer(encodeSavedSnapshotChunk(chunk)));
+    stream.write(asBuffer(encodeMessage('SaveSnapshotResponse', { header })));
+    for (const chunk of chunks.slice(0, Math.min(breaksAfter, stopsAfter)))
+      stream.write(asBuffer(encodeMessage('SaveSnapshotResponse', { chunk })));
     if (stopsAfter < chunks.length) return;
     if (breaksAfter < chunks.length) {
       stream.emit('error', failure(ErrorCode.CONNECTIONLOSS, 'broken on purpose'));
       return;
     }
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    stream.write(asBuffer(encodeSavedSnapshotEnd(chunks.length, bytes)));
+    stream.write(asBuffer(encodeMessage('SaveSnapshotResponse', { end: { chunks: chunks.length, bytes } })));
     stream.end();
   }
 
@@ -319,7 +316,7 @@ export class FakeServer {
   }
 
   info(): Uint8Array {
-    return encodeServerInfo({
+    return encodeMessage('GetServerInfoResponse', {
       version: 'fake',
       featureLevel: this.startingLevel ?? this.membership.featureLevel,
       replica: 1,
@@ -335,7 +332,7 @@ export class FakeServer {
   }
 
   private status(): Uint8Array {
-    return encodeStatusResponse({
+    return encodeMessage('StatusResponse', {
       replica: 1,
       role: this.role,
       term: 3,

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { ErrorCode } from '@grove/wire';
-import type { SessionsPage, SessionsQuery } from '@grove/wire';
+import type { SessionsPage, ListSessionsRequest } from '@grove/wire';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
-const ALL: SessionsQuery = { sessionId: 0, owningBelow: '', limit: 0, afterSessionId: 0 };
+const ALL: ListSessionsRequest = { sessionId: 0, owningBelow: '', limit: 0, afterSessionId: 0 };
 const ANONYMOUS_CALLER: DiagnosisCaller = { sessionId: 0, sessionSecret: new Uint8Array(0) };
 
 function running(replicas: number, options = {}): { cluster: TestCluster; diagnosisOf: (id: number) => DiagnosisApi } {
@@ -25,7 +25,10 @@ function create(client: TestClient, path: string, kind: 'persistent' | 'ephemera
 }
 
 /** Fetches all pages, as a client would. */
-function allPages(diagnosis: DiagnosisApi, query: Partial<SessionsQuery>): { sessions: SessionsPage['sessions'][number][]; pages: number } {
+function allPages(
+  diagnosis: DiagnosisApi,
+  query: Partial<ListSessionsRequest>,
+): { sessions: SessionsPage['sessions'][number][]; pages: number } {
   const sessions: SessionsPage['sessions'][number][] = [];
   for (let afterSessionId = 0, pages = 1; ; pages += 1) {
     const page = diagnosis.sessions({ ...ALL, ...query, afterSessionId });

@@ -2,7 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import { ZOOKEEPER_MARKER } from '@grove/tree';
 import type { PolicyView, ReadOutcome } from '@grove/tree';
 import { CauseMessage, ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { Operation, QuotaUse, ResultOf, SessionsPage, SessionsQuery, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
+import type { Operation, QuotaUse, ResultOf, SessionsPage, ListSessionsRequest, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
@@ -57,7 +57,7 @@ export class Diagnosis implements DiagnosisApi {
     }
   }
 
-  sessions(query: SessionsQuery): SessionsPage {
+  sessions(query: ListSessionsRequest): SessionsPage {
     const context = this.context();
     return context === null ? { sessions: [], nextAfter: 0 } : listSessions(context, query);
   }

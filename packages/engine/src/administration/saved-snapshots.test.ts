@@ -1,6 +1,6 @@
 import { SnapshotLoader } from '@grove/tree';
 import type { Tree } from '@grove/tree';
-import { ErrorCode, decodeSavedSnapshotPart } from '@grove/wire';
+import { ErrorCode, decodeMessage } from '@grove/wire';
 import type { SavedSnapshotHeader } from '@grove/wire';
 import type { MembershipCall } from '../api';
 import { defaultEngineOptions } from '../defaults';
@@ -35,11 +35,11 @@ class Saver {
     this.stream = engine.saveSnapshot(identity, {
       send: (bytes) => {
         expect(this.outcome).toBeNull();
-        const part = decodeSavedSnapshotPart(bytes);
-        if (part?.type === 'header') this.header = part.header;
-        else if (part?.type === 'chunk') this.chunks.push(part.chunk);
-        else if (part?.type === 'end') this.end = part;
-        else throw new Error('no part of a snapshot');
+        const part = decodeMessage('SaveSnapshotResponse', bytes);
+        if (part === null) throw new Error('malformed part');
+        if ('header' in part) this.header = part.header;
+        else if ('chunk' in part) this.chunks.push(part.chunk);
+        else this.end = part.end;
         if (!this.takes) this.untaken += bytes.length;
       },
       backlogBytes: () => this.untaken,

@@ -1,14 +1,7 @@
 import { openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import {
-  CauseMessage,
-  ErrorCode,
-  encodeSavedSnapshotChunk,
-  encodeSavedSnapshotEnd,
-  encodeSavedSnapshotHeader,
-  toStoredLineage,
-} from '@grove/wire';
+import { CauseMessage, ErrorCode, toStoredLineage, encodeMessage } from '@grove/wire';
 import type { MembershipCall, PartSink } from '../api';
 import type { Context } from '../context';
 import { clusterMembers } from '../membership/configuration-rules';
@@ -163,7 +156,7 @@ class SnapshotStream {
       } else if (chunk === 0 && !this.sendHeader(stored, opened.payload)) {
         this.refuseDamaged(stored, 'the header is missing');
       } else {
-        this.sink.send(encodeSavedSnapshotChunk(opened.payload));
+        this.sink.send(encodeMessage('SaveSnapshotResponse', { chunk: opened.payload }));
         this.chunks += 1;
         this.bytes += opened.payload.length;
         this.advance(stored);
@@ -192,20 +185,20 @@ class SnapshotStream {
     if (summary === null) return false;
     const { zxid, timeMs, znodes, sessions, featureLevel, clusterId } = summary;
     this.sink.send(
-      encodeSavedSnapshotHeader({
-        zxid,
-        timeMs,
-        digest: stored.digest,
-        znodes,
-        sessions,
-        cluster: options.clusterName,
-        ...toStoredLineage(logStore.lineage),
-        ...(clusterId !== '' && { clusterUuid: clusterId }),
-        featureLevel,
-        members: clusterMembers(stored.meta.config),
-        bytes: stored.bytes,
-        // The server's version is not known here. The front end fills it in.
-        version: '',
+      encodeMessage('SaveSnapshotResponse', {
+        header: {
+          zxid,
+          timeMs,
+          digest: stored.digest,
+          znodes,
+          sessions,
+          cluster: options.clusterName,
+          ...toStoredLineage(logStore.lineage),
+          clusterUuid: clusterId,
+          featureLevel,
+          members: clusterMembers(stored.meta.config),
+          bytes: stored.bytes,
+        },
       }),
     );
     return true;
@@ -225,7 +218,7 @@ class SnapshotStream {
         return;
       }
       this.isFullySent = true;
-      this.sink.send(encodeSavedSnapshotEnd(this.chunks, this.bytes));
+      this.sink.send(encodeMessage('SaveSnapshotResponse', { end: { chunks: this.chunks, bytes: this.bytes } }));
     } else if (this.isFullySent && backlog === 0) {
       const durationMs = Math.round(nowMs - this.startMs);
       this.context.host.log('info', 'snapshot sent to client', { zxid: stored.meta.index, bytes: this.bytes, durationMs });

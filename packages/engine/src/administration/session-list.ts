@@ -1,6 +1,6 @@
 import { redactSessionNames } from '@grove/tree';
 import type { SessionView, Tree } from '@grove/tree';
-import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
+import type { SessionDetails, SessionsPage, ListSessionsRequest } from '@grove/wire';
 import type { Context } from '../context';
 
 /** Maximum sessions per page. Building a page of this size takes a few milliseconds. */
@@ -16,7 +16,7 @@ const SEEN_EPHEMERALS_MAX = 10_000;
 const LISTED_PATHS_MAX = 1_000;
 
 /** Returns one page of sessions for diagnostics. `nextAfter` is the cursor for the next page. */
-export function listSessions(context: Context, query: SessionsQuery): SessionsPage {
+export function listSessions(context: Context, query: ListSessionsRequest): SessionsPage {
   const { tree } = context;
   const limit = query.limit > 0 ? Math.min(query.limit, LISTED_MAX) : LISTED_MAX;
   const ids = query.sessionId === 0 ? idsAfter(tree, query.afterSessionId, SEEN_SESSIONS_MAX) : [query.sessionId];

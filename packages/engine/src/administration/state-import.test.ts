@@ -16,7 +16,7 @@ const SESSION_ID = 0x0100_0000_0000_0001n;
 const TIMEOUT_MS = 6_000;
 const NO_BYTES = new Uint8Array(0);
 const LOCK: readonly ImportChange[] = [
-  { type: 'session', session: { id: SESSION_ID, timeoutMs: TIMEOUT_MS } },
+  { session: { id: SESSION_ID, timeoutMs: TIMEOUT_MS } },
   importedZnode('/lock', SOURCE_ZXID, { kind: 'ephemeral', owner: SESSION_ID }),
 ];
 
@@ -202,7 +202,7 @@ describe('refusals', () => {
     run.cluster.clock.until(() => run.cluster.replicas.every(({ engine }) => engine?.status().refusedForDisk === true));
     const batch = run.next([importedZnode('/b', 2)]);
     expect(run.attempt(batch)).toMatchObject({ code: ErrorCode.THROTTLEDOP, message: expect.stringContaining('disk') as string });
-    expect(run.attempt({ ...batch, changes: [{ type: 'deletedZnode', path: '/a' }] }).ok).toBe(true);
+    expect(run.attempt({ ...batch, changes: [{ deletedPath: '/a' }] }).ok).toBe(true);
   });
 });
 

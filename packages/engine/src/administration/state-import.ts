@@ -1,5 +1,5 @@
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { CauseMessage, EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
+import { CauseMessage, EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeUtf8, encodeMessage } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
@@ -69,10 +69,10 @@ export class StateImport {
   private prepare(batch: ImportBatch): PreparedBatch {
     const { changes, ...header } = batch;
     let limitRefusal: ImportResult | null = null;
-    for (const change of changes) if (change.type === 'znode') limitRefusal ??= this.limitRefusalOf(change.znode);
-    const addsData = changes.some(({ type }) => type === 'znode' || type === 'session');
+    for (const change of changes) if ('znode' in change) limitRefusal ??= this.limitRefusalOf(change.znode);
+    const addsData = changes.some((change) => 'znode' in change || 'session' in change);
     // Encoding the batch again leaves out the credentials and any unknown fields.
-    return { ...header, payload: encodeImportBatch(batch), limitRefusal, addsData };
+    return { ...header, payload: encodeMessage('ImportStateRequest', { ...batch, call: null }), limitRefusal, addsData };
   }
 
   private forward(caller: ReadCaller, batch: PreparedBatch, done: (result: ImportResult) => void): void {

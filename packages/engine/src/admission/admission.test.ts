@@ -1,5 +1,5 @@
 import { ByteWriter, ErrorCode, OperationField, PressureFlag, encodeOperation } from '@grove/wire';
-import type { CreateOperation, Operation, SetDataOperation } from '@grove/wire';
+import type { CreateRequest, Operation, SetDataRequest } from '@grove/wire';
 import { fakeContext } from '../testing/fake-context';
 import { Admission } from './admission';
 import type { Refusal } from './admission';
@@ -29,8 +29,8 @@ function refusal(operation: Operation, outstanding = 0): number {
   return codeOf(admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, outstanding));
 }
 
-const setData = (length: number): SetDataOperation => ({ type: 'setData', path: '/a', data: new Uint8Array(length), version: null });
-const creating = (length: number): CreateOperation => ({
+const setData = (length: number): SetDataRequest => ({ type: 'setData', path: '/a', data: new Uint8Array(length), version: null });
+const creating = (length: number): CreateRequest => ({
   type: 'create',
   path: '/a'.repeat(300),
   data: new Uint8Array(length),

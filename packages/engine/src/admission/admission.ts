@@ -1,5 +1,6 @@
 import { OPERATION_LEVELS } from '@grove/tree';
-import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationTable } from '@grove/wire';
+import type { OperationView } from '@grove/wire';
+import { ErrorCode, OperationField, byOperationField, decodeUtf8, OperationReader, FIRST_READ_FIELD } from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import { grows } from './growth';
@@ -10,10 +11,8 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** Operations with a field number below this value are writes; the rest are reads. */
 /** ZooKeeper's code for a failure of the server. */
 const SYSTEMERROR = -1;
-const FIRST_READ_FIELD = OperationField.exists;
 
 /** Range of the retry delay returned with THROTTLEDOP. The maximum applies when the pending queue is full. */
 const RETRY_AFTER_MS_MIN = 100;
@@ -38,25 +37,11 @@ export const REQUEST_MEMORY_FULL = 'the requests that are queued on this replica
 /** The message for a unary call that finds too many others waiting. */
 export const TOO_MANY_CALLS = 'too many calls are waiting on this replica (--outstanding-max-requests); send fewer calls at a time';
 
+const readReader = new OperationReader();
 const OPERATION_NAMES = byOperationField(({ type }): string => type, '');
 
-/** Protobuf field numbers within the operation messages. */
-const Field = {
-  path: operationTable.create.request.path[0],
-  sequential: operationTable.create.request.sequential[0],
-  parts: 1,
-} as const;
-/** The field numbers of each operation's data and ACL entries, or 0 if the operation has no such field. */
-const DATA_FIELDS = byOperationField(({ request }) => request?.['data']?.[0], 0);
-const ACL_FIELDS = byOperationField(({ request }) => request?.['acl']?.[0], 0);
-/** The operations whose content is checked inside a multi, indexed by their field number in MultiPart. */
-const PART_OPERATIONS: readonly number[] = [0, OperationField.create, OperationField.delete, OperationField.setData];
-/** Protobuf key of the `call` field, which holds the options of a unary call. */
-const CALL_OPTIONS_KEY = 15 * 8 + 2;
 /** Number of digits that a sequential create appends to its path. */
 const SEQUENCE_BYTES = 10;
-/** Protobuf wire type of length-delimited fields. */
-const WIRE_BYTES = 2;
 
 /** Returns true if the operation changes replicated state. Such an operation is forwarded to the leader and consumes a sequence number. */
 export function isWrite(field: number): boolean {
@@ -68,7 +53,8 @@ export function isWrite(field: number): boolean {
  * configured differently, and an entry must have the same effect on all of them.
  */
 export class Admission {
-  private readonly reader = new ByteReader();
+  /** The write that `refusal` has last admitted, so that the other checks need not read it again. */
+  readonly write = new OperationReader();
   /** The message for a request of a session that has too many unanswered requests. */
   readonly tooManyOutstanding = `too many outstanding requests: the limit per session is ${this.context.options.maxOutstandingRequests} (--outstanding-max-requests); wait for responses before sending more`;
 
@@ -95,17 +81,18 @@ export class Admission {
     if (level !== 0 && this.context.tree.featureLevel < level) return this.levelTooLow(OPERATION_NAMES[field] ?? '', level);
     if (outstanding >= options.maxOutstandingRequests) return throttled(this.tooManyOutstanding);
     if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
-    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), tree))
+    const { write } = this;
+    write.decode(buffer, start, end, options.maxMultiParts);
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer, write, tree))
       return { code: waits ? SYSTEMERROR : ErrorCode.THROTTLEDOP, message: pressure.reason };
     if (end - start > options.maxFrameBytes)
       return tooLarge(
         `the request has ${end - start} bytes, but the limit is ${options.maxFrameBytes}; send less at a time, or raise --frame-max-bytes`,
       );
-    const reader = this.reader.reset(buffer, start, end);
-    if (!reader.next() || (reader.key & 7) !== WIRE_BYTES) return null;
-    reader.enter();
-    const refusal = field === OperationField.multi ? this.multiRefusal(reader) : this.contentRefusal(field, reader);
-    reader.reset(EMPTY);
+    if (write.hasCallOptions) return CALL_OPTIONS;
+    if (write.operation.partsCount > options.maxMultiParts) return this.tooManyParts();
+    let refusal = this.contentRefusal(buffer, write.operation);
+    for (const part of write.eachPart()) refusal ??= this.contentRefusal(buffer, part);
     return refusal;
   }
 
@@ -132,87 +119,25 @@ export class Admission {
 
   /** Returns null to admit a read. Only multiRead is subject to a limit. */
   readRefusal(field: number, buffer: Uint8Array, start: number, end: number): Refusal | null {
-    if (field !== OperationField.multiRead || end - start <= 2 * this.context.options.maxMultiParts) return null;
-    const reader = this.reader.reset(buffer, start, end);
-    if (!reader.next() || (reader.key & 7) !== 2) return null;
-    reader.enter();
-    let parts = 0;
-    for (; parts <= this.context.options.maxMultiParts && reader.next(); reader.skip()) {
-      if (reader.key === Field.parts * 8 + 2) parts += 1;
-    }
-    reader.reset(EMPTY);
-    return parts > this.context.options.maxMultiParts ? this.tooManyParts() : null;
+    const { maxMultiParts } = this.context.options;
+    if (field !== OperationField.multiRead || end - start <= 2 * maxMultiParts) return null;
+    readReader.decode(buffer, start, end, 0);
+    return readReader.operation.partsCount > maxMultiParts ? this.tooManyParts() : null;
   }
 
-  private multiRefusal(reader: ByteReader): Refusal | null {
-    let parts = 0;
-    while (reader.next()) {
-      if (reader.key === CALL_OPTIONS_KEY) return CALL_OPTIONS;
-      if (reader.key !== Field.parts * 8 + 2) {
-        reader.skip();
-        continue;
-      }
-      parts += 1;
-      if (parts > this.context.options.maxMultiParts) return this.tooManyParts();
-      const partEnd = reader.enter();
-      while (reader.next()) {
-        if ((reader.key & 7) !== WIRE_BYTES) {
-          reader.skip();
-          continue;
-        }
-        const field = PART_OPERATIONS[reader.key >>> 3] ?? 0;
-        const contentEnd = reader.enter();
-        const refusal = this.contentRefusal(field, reader);
-        if (refusal !== null) return refusal;
-        reader.leave(contentEnd);
-      }
-      reader.leave(partEnd);
-    }
-    return null;
-  }
-
-  private contentRefusal(field: number, reader: ByteReader): Refusal | null {
+  private contentRefusal(buffer: Uint8Array, operation: OperationView): Refusal | null {
     const { maxDataBytes, maxPathBytes } = this.context.options;
-    const mayCreate = field === OperationField.create || field === OperationField.put;
-    const dataField = DATA_FIELDS[field] ?? 0;
-    const aclField = ACL_FIELDS[field] ?? 0;
-    let aclEntries = 0;
-    let pathStart = 0;
-    let pathEnd = 0;
-    let sequential = false;
-    while (reader.next()) {
-      if (reader.key === CALL_OPTIONS_KEY) return CALL_OPTIONS;
-      if (dataField !== 0 && reader.key === dataField * 8 + 2) {
-        const length = reader.length();
-        if (length > maxDataBytes)
-          return tooLarge(
-            `the data has ${length} bytes, but the limit is ${maxDataBytes}; store less per znode, or raise --data-max-bytes`,
-          );
-        reader.position += length;
-        continue;
-      }
-      if (mayCreate && reader.key === Field.path * 8 + 2) {
-        const length = reader.length();
-        pathStart = reader.position;
-        pathEnd = pathStart + length;
-        reader.position = pathEnd;
-        continue;
-      }
-      if (field === OperationField.create && reader.key === Field.sequential * 8) {
-        sequential = reader.boolean();
-        continue;
-      }
-      if (aclField !== 0 && reader.key === aclField * 8 + 2) {
-        aclEntries += 1;
-        if (aclEntries > fixedLimits.maxAclEntries) return TOO_MANY_ACL_ENTRIES;
-      }
-      reader.skip();
-    }
+    const { field, pathStart, pathEnd, sequential } = operation;
+    const length = operation.dataEnd - operation.dataStart;
+    if (length > maxDataBytes)
+      return tooLarge(`the data has ${length} bytes, but the limit is ${maxDataBytes}; store less per znode, or raise --data-max-bytes`);
+    if (operation.aclCount > fixedLimits.maxAclEntries) return TOO_MANY_ACL_ENTRIES;
+    if (field !== OperationField.create && field !== OperationField.put) return null;
     const pathBytes = pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0);
     if (pathBytes <= maxPathBytes) return null;
     // The path is too long. If the znode already exists, admit the write anyway: a create fails with NODEEXISTS, and a put updates the
     // znode. Any parents that the write adds have shorter paths, so they need no check.
-    if (!sequential && this.context.tree.lookup(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') !== null) return null;
+    if (!sequential && this.context.tree.lookup(decodeUtf8(buffer, pathStart, pathEnd) ?? '') !== null) return null;
     return invalid(`the path has ${pathBytes} bytes, but the limit is ${maxPathBytes}; use a shorter path, or raise --path-max-bytes`);
   }
 
@@ -244,5 +169,3 @@ function tooLarge(message: string): Refusal {
 export function throttled(message: string): Refusal {
   return { code: ErrorCode.THROTTLEDOP, message };
 }
-
-const EMPTY = new Uint8Array(0);

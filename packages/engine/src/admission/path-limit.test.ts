@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import type { CreateOperation, Operation } from '@grove/wire';
+import type { CreateRequest, Operation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -7,7 +7,7 @@ const LIMIT = 100;
 const NO_DATA = new Uint8Array(0);
 
 const pathOf = (bytes: number): string => '/'.padEnd(bytes, 'p');
-const creation = (path: string, options: Partial<CreateOperation> = {}): CreateOperation => ({
+const creation = (path: string, options: Partial<CreateRequest> = {}): CreateRequest => ({
   type: 'create',
   path,
   data: NO_DATA,

@@ -45,7 +45,7 @@ export class WriteBudget {
   }
 
   /**
-   * Charges a write, or returns why it does not fit. `identities` are those of the call, beyond its session's. A front end that `waits`
+   * Charges the write that admission has just accepted, or returns why it does not fit. `identities` are those of the call, beyond its session's. A front end that `waits`
    * for `isSpent` to end is not throttled.
    */
   charge(
@@ -59,7 +59,8 @@ export class WriteBudget {
   ): Refusal | null {
     const { cost } = this;
     const { options, tree } = this.context;
-    cost.measure(field, buffer, start, end);
+    const { write } = this.context.admission;
+    cost.measure(buffer, end - start, write);
     if (cost.usesIdentities) cost.addIdentities([...identities, ...(tree.session(sessionId)?.identities ?? [])]);
     if (cost.changes > CHANGES_PER_WRITE_MAX)
       return tooLarge(
@@ -68,7 +69,7 @@ export class WriteBudget {
     if (cost.ephemerals > 0 && cost.ephemerals + (tree.session(sessionId)?.ephemeralCount ?? 0) > EPHEMERALS_PER_SESSION_MAX)
       return TOO_MANY_EPHEMERALS;
     const fitsNow = this.chargedBytes + cost.bytes <= this.shareOf(this.freeBytes);
-    if (!fitsNow && grows(PressureFlag.memory, field, buffer.subarray(start, end), tree)) {
+    if (!fitsNow && grows(PressureFlag.memory, field, buffer, write, tree)) {
       const bytesMax = this.shareOf(options.memoryMaxBytes);
       if (cost.bytes > bytesMax)
         return tooLarge(

@@ -1,5 +1,7 @@
 import { ACL_BYTES_MAX, CREATED_PARENTS_MAX } from '@grove/tree';
-import { ByteReader, NodeKindNumber, OperationField, byOperationField, operationTable } from '@grove/wire';
+import type { OperationReader, OperationView } from '@grove/wire';
+import { ByteReader, NodeKindNumber, OperationField } from '@grove/wire';
+import { isWrite } from './admission';
 
 /** A znode's row, its share of the path index, and the record of its ACL. */
 const ZNODE_BYTES = 320;
@@ -16,16 +18,8 @@ const QUOTA_ZNODES = 4;
 const QUOTA_TEXT_BYTES = 128;
 
 const SLASH = 0x2f;
-const WIRE_BYTES = 2;
-const PATH_KEY = 8 + WIRE_BYTES;
-const KIND_KEY = operationTable.create.request.kind[0] * 8;
 /** The bytes of the scheme `auth`. */
 const AUTH = [0x61, 0x75, 0x74, 0x68];
-const ACL_FIELDS = byOperationField(({ request }) => request?.['acl']?.[0], 0);
-const PARENTS_FIELDS = byOperationField(({ request }) => request?.['parents']?.[0], 0);
-/** The operations that write, indexed by their field number in MultiPart. */
-const PART_OPERATIONS: readonly number[] = [0, OperationField.create, OperationField.delete, OperationField.setData];
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * Computes the most that one write can add to the replicated state, whatever that state is when the write is applied. The results of the
@@ -41,20 +35,15 @@ export class WriteCost {
   /** The path of the previous create with parents. The parents that it shares with the next create exist by then. */
   private previousStart = 0;
   private previousEnd = 0;
-  private readonly reader = new ByteReader();
 
-  /** Measures the operation in buffer[start, end), including its tag. A malformed operation changes nothing, so its cost is arbitrary. */
-  measure(field: number, buffer: Uint8Array, start: number, end: number): void {
-    this.bytes = RESULT_BYTES + SIZE_CLASS_FACTOR * (end - start);
+  /** Measures a write of `length` bytes that has been read from `buffer`. A malformed write changes nothing, so its cost is arbitrary. */
+  measure(buffer: Uint8Array, length: number, write: OperationReader): void {
+    const { field } = write.operation;
+    this.bytes = RESULT_BYTES + SIZE_CLASS_FACTOR * length + write.partCount * EMPTY_RESULT_BYTES;
     this.changes = this.ephemerals = this.authAcls = this.previousStart = this.previousEnd = 0;
-    if (field === OperationField.setData || field === OperationField.delete) return;
-    const reader = this.reader.reset(buffer, start, end);
-    if (reader.next() && (reader.key & 7) === WIRE_BYTES) {
-      reader.enter();
-      if (field === OperationField.multi) this.addParts(reader);
-      else this.addOperation(field, reader);
-    }
-    reader.reset(NO_BYTES);
+    if (field === OperationField.multi) {
+      for (const part of write.eachPart()) if (isWrite(part.field)) this.addOperation(buffer, part);
+    } else if (field !== OperationField.setData) this.addOperation(buffer, write.operation);
   }
 
   get usesIdentities(): boolean {
@@ -67,45 +56,13 @@ export class WriteCost {
     this.bytes += this.authAcls * SIZE_CLASS_FACTOR * Math.min(ACL_BYTES_MAX, bytes);
   }
 
-  private addParts(reader: ByteReader): void {
-    while (reader.next()) {
-      if ((reader.key & 7) !== WIRE_BYTES) {
-        reader.skip();
-        continue;
-      }
-      const partEnd = reader.enter();
-      this.bytes += EMPTY_RESULT_BYTES;
-      while (reader.next()) {
-        const field = (reader.key & 7) === WIRE_BYTES ? (PART_OPERATIONS[reader.key >>> 3] ?? 0) : 0;
-        if (field === 0) {
-          reader.skip();
-          continue;
-        }
-        const operationEnd = reader.enter();
-        this.addOperation(field, reader);
-        reader.leave(operationEnd);
-      }
-      reader.leave(partEnd);
+  private addOperation(buffer: Uint8Array, operation: OperationView): void {
+    const { field, pathStart, pathEnd } = operation;
+    if (operation.kind === NodeKindNumber.ephemeral) this.ephemerals += 1;
+    if (operation.aclCount > 0) {
+      const reader = new ByteReader(buffer, operation.messageStart, operation.messageEnd);
+      while (reader.seek(operation.aclKey)) if (containsAuth(reader.bytes())) this.authAcls += 1;
     }
-  }
-
-  private addOperation(field: number, reader: ByteReader): void {
-    let pathStart = 0;
-    let pathEnd = 0;
-    let hasParents = field === OperationField.setQuota;
-    let authEntries = 0;
-    while (reader.next()) {
-      if (reader.key === PATH_KEY) {
-        const length = reader.length();
-        pathStart = reader.position;
-        pathEnd = reader.position += length;
-      } else if (reader.key === (PARENTS_FIELDS[field] ?? 0) * 8) hasParents = reader.boolean();
-      else if (reader.key === (ACL_FIELDS[field] ?? 0) * 8 + WIRE_BYTES) authEntries += containsAuth(reader.bytes()) ? 1 : 0;
-      else if (reader.key === KIND_KEY && field === OperationField.create)
-        this.ephemerals += reader.unsigned() === NodeKindNumber.ephemeral ? 1 : 0;
-      else reader.skip();
-    }
-    this.authAcls += authEntries;
     if (field === OperationField.delete) {
       // The next create may have to add the deleted znode again.
       this.previousEnd = this.previousStart;
@@ -117,7 +74,7 @@ export class WriteCost {
     this.bytes += ZNODE_BYTES + RESULT_COPIES * (pathEnd - pathStart);
     if (field === OperationField.setQuota)
       this.bytes += QUOTA_ZNODES * (ZNODE_BYTES + SIZE_CLASS_FACTOR * (pathEnd - pathStart + QUOTA_TEXT_BYTES));
-    if (hasParents) this.addParents(reader.buffer, pathStart, pathEnd);
+    if (operation.parents || field === OperationField.setQuota) this.addParents(buffer, pathStart, pathEnd);
   }
 
   /** Each parent stores its whole path, so a deep path costs many times its length. */

@@ -1,4 +1,4 @@
-import { EntryKind, ErrorCode, encodeSessionAuthenticated, withRemedy } from '@grove/wire';
+import { EntryKind, ErrorCode, withRemedy, encodeMessage } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
@@ -64,7 +64,7 @@ export class AddAuthRequests {
    * request still consumes its sequence number.
    */
   private forwardIdentities(request: RequestView, result: CallerResult): void {
-    const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
+    const payload = encodeMessage('peer.SessionAuthenticated', { identities: result.ok ? result.identities : [] });
     const refusal = result.ok
       ? this.context.admission.refusal(request.operationField, payload, 0, 0, this.connection.outstanding, this.connection.waits)
       : result;

@@ -8,7 +8,7 @@ import { TestCluster } from '../testing/test-cluster';
 
 const SOURCE_ZXID = 3 * 2 ** 32 + 9;
 const SESSION_ID = -0x0100_0000_0000_0001n;
-const SESSION: ImportChange = { type: 'session', session: { id: SESSION_ID, timeoutMs: 60_000 } };
+const SESSION: ImportChange = { session: { id: SESSION_ID, timeoutMs: 60_000 } };
 
 let cluster: TestCluster;
 let leader: number;

@@ -181,7 +181,7 @@ test('S47 events and history reveal no hidden name, value or count, and nothing 
   );
   const replayed = (): TestClient => {
     const again = bearer();
-    again.do({ type: 'setWatches', ...NO_WATCHES, relativeZxid, persistentWatches: [watch] });
+    again.do({ type: 'setWatches', ...NO_WATCHES, relativeZxid, persistentWatches: [{ watch }] });
     return again;
   };
   replayed();

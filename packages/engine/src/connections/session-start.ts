@@ -1,6 +1,6 @@
 import { ZOOKEEPER_MARKER, importedSecretHash, isMarker } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
-import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
+import { EntryKind, ErrorCode, isMigrating, encodeMessage } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
 import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
@@ -70,7 +70,7 @@ export class SessionStart {
     if (this.connection.isEnded) return;
     this.secret = newSessionSecret(this.context.ports.random);
     this.requestedTimeoutMs = timeoutMs;
-    const payload = encodeSessionOpened({
+    const payload = encodeMessage('peer.SessionOpened', {
       timeoutMs: this.context.sessionAdmission.negotiateTimeoutMs(timeoutMs),
       secretHash: hashSessionSecret(this.secret),
       identities: this.withProtocol(identities),
@@ -160,7 +160,13 @@ export class SessionStart {
     // first.
     const generation = tree.session(sessionId)?.generation ?? 0;
     const encode = (): Uint8Array =>
-      encodeSessionAttached({ sessionId, secretHash, identities: this.withProtocol(identities), superuser: callers.superuser, generation });
+      encodeMessage('peer.SessionAttached', {
+        sessionId,
+        secretHash,
+        identities: this.withProtocol(identities),
+        superuser: callers.superuser,
+        generation,
+      });
     const isBurst = attaches.isBusy || forwarder.withdrawablePending >= UNBATCHED_STARTS_MAX;
     if (isBurst && tree.sessionSecretMatches(sessionId, secretHash)) this.queued = attaches.add(() => this.forwardInBatch(encode()));
     else this.forward(ATTACH_ENTRY, ATTACH_REQUEST, encode());

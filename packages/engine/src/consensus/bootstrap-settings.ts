@@ -22,7 +22,7 @@ export function bootstrapSettingsOf(options: EngineOptions): NonNullable<Probe['
 export function differenceFrom(options: EngineOptions, { replica: peer, settings }: Probe): string | null {
   const own = bootstrapSettingsOf(options);
   const both = `replicas ${options.replica} and ${peer}`;
-  if (settings === undefined)
+  if (settings === null)
     return own.closed ? `replica ${peer} runs an older version, which could start the cluster without access control; upgrade it` : null;
   if (settings.members !== own.members)
     return `${both} have different --members: ${own.members} and ${settings.members}. Restart them with the same list; a replica that will be added later needs --join`;

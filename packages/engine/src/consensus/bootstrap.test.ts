@@ -1,7 +1,6 @@
 import type { ClusterConfig } from '@grove/raft';
 import { encodeConfig } from '@grove/storage';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import { defaultEngineOptions } from '../defaults';
 import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';
@@ -46,11 +45,15 @@ function formation(replica: number, named: readonly number[]) {
       version,
       challenge: 0,
       featureLevel: 0,
-      lineage: BOOTSTRAP_LINEAGE,
+      lineageId: '',
+      earlierLineageIds: [],
+      closed: null,
     });
   };
   const connectPeer = (id: number): void => {
     bootstrap.onProbe(id, {
+      joinsOnly: false,
+      settings: null,
       type: 'probe',
       incarnation: `new-${id}`,
       proof: 0,

@@ -106,7 +106,7 @@ export class Bootstrap {
   /** A peer that is not among `members` counts too, because its probes show that it lists this replica. It may be waiting to join, though. */
   private differenceAmong(members: EngineOptions['initialMembers']): string | null {
     for (const probe of [...this.probes.values()].sort((a, b) => a.replica - b.replica)) {
-      const isInitial = isListed(members, probe.replica) || (probe.joinsOnly !== true && this.options.isPod !== true);
+      const isInitial = isListed(members, probe.replica) || (!probe.joinsOnly && this.options.isPod !== true);
       const difference = isInitial ? differenceFrom(this.options, probe) : null;
       if (difference !== null) return difference;
     }
@@ -213,7 +213,10 @@ export class Bootstrap {
     if (config?.members.some((member) => member.id === this.options.replica && member.incarnation === this.incarnation) === true) {
       // The replies of 0.6.0 have only the level.
       const decision = { featureLevel: reply.featureLevel, isClosed: reply.closed ?? this.options.startsClosed };
-      this.finish(config, reply.version, reply.version === 0 && reply.featureLevel > 0 ? decision : null, reply.lineage);
+      this.finish(config, reply.version, reply.version === 0 && reply.featureLevel > 0 ? decision : null, {
+        id: reply.lineageId,
+        earlierIds: reply.earlierLineageIds,
+      });
     } else if (config !== null) this.addProbeTargets(config, reply.version);
   }
 
@@ -326,6 +329,7 @@ export function probeReply(
     challenge,
     featureLevel: decision?.featureLevel ?? 0,
     ...(decision !== null && { closed: decision.isClosed }),
-    lineage,
+    lineageId: lineage.id,
+    earlierLineageIds: lineage.earlierIds,
   });
 }

@@ -98,9 +98,9 @@ export type DecodedControl =
   | {
       readonly kind: 'raft';
       readonly message: Message;
-      readonly samples?: DigestSamples | undefined;
+      readonly samples?: DigestSamples | null;
       readonly wallMs?: number | undefined;
-      readonly progress?: PeerProgress | undefined;
+      readonly progress?: PeerProgress | null;
     }
   | { readonly kind: 'other'; readonly message: ControlMessage };
 
@@ -167,7 +167,7 @@ export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): Decode
     blocks.push(opened.block);
     prev = { index: opened.block.lastIndex, term: opened.block.term, chain: opened.block.chain };
   }
-  const { term, commitIndex, announcedIndex = 0 } = message;
+  const { term, commitIndex, announcedIndex } = message;
   return { kind: 'raft', message: { type: 'append', term, prev: first, commitIndex, announcedIndex, blocks } };
 }
 
@@ -184,7 +184,7 @@ export function decodeSnapshotMessage(bytes: Uint8Array): (Message & { readonly 
       chunk: message.chunk,
       chunks: message.chunks,
       data: message.data,
-      provenance: message.confirmed === true ? CONFIRMED : { status: 'unconfirmed', source: message.source ?? 0 },
+      provenance: message.confirmed ? CONFIRMED : { status: 'unconfirmed', source: message.source },
     };
   }
   if (message.type !== 'chunkReply') return null;

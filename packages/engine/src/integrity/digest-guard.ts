@@ -2,12 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import type { Context } from '../context';
 import { BlockDigests } from './block-digests';
 import { Witnesses } from './witnesses';
-
-/** The digest (checksum) of the replicated state at a zxid. */
-export interface StateDigest {
-  readonly zxid: number;
-  readonly digest: string;
-}
+import type { StateDigest } from '../snapshots/state-digest';
 
 /** Number of digests kept per peer. */
 const VOTES_MAX = 128;

@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { DigestSamples } from '@grove/wire';
 import type { Context } from '../context';
-import type { StateDigest } from './digest-guard';
+import type { StateDigest } from '../snapshots/state-digest';
 
 /** The leader samples its newest state this often. It also waits this long for a majority before it moves on to another zxid. */
 const SAMPLE_INTERVAL_MS = 500;

@@ -1,7 +1,7 @@
 import { CONFIRMED } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
 import type { Context } from '../context';
-import type { StateDigest } from './digest-guard';
+import type { StateDigest } from '../snapshots/state-digest';
 import type { SnapshotApproval } from '../snapshots/snapshots';
 import type { AuditResult } from './state-audit';
 

@@ -1,7 +1,7 @@
 import { LOG_ORIGIN } from '@grove/storage';
 import { Tree } from '@grove/tree';
 import type { Context } from '../context';
-import type { StateDigest } from './digest-guard';
+import type { StateDigest } from '../snapshots/state-digest';
 import { LogReplay } from '../log/log-replay';
 import { treeOptions } from '../snapshots/tree-options';
 

@@ -1,4 +1,4 @@
-import { EntryKind, encodeZnodesReaped } from '@grove/wire';
+import { EntryKind, encodeMessage } from '@grove/wire';
 import type { Context } from '../context';
 import type { EntryOwner } from '../log/forwarder';
 
@@ -49,7 +49,7 @@ export class Reaper implements EntryOwner {
       this.propose(EntryKind.clock, EMPTY);
     } else if (this.phase === 'looking') {
       const znodes = tree.reapable(tree.lastTimeMs, ZNODES_PER_ENTRY, this.withContainers);
-      if (znodes.length > 0) this.propose(EntryKind.reap, encodeZnodesReaped(znodes));
+      if (znodes.length > 0) this.propose(EntryKind.reap, encodeMessage('peer.ZnodesReaped', { znodes }));
       else if (!tree.reapPassPending) this.phase = 'resting';
     }
   }

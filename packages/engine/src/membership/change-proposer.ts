@@ -1,6 +1,6 @@
 import { completed, electorateOf, isQuorum, stepTowards } from '@grove/raft';
 import type { ClusterConfig, ConfigRejection, Raft, ReplicaId } from '@grove/raft';
-import { ErrorCode, encodeMembership } from '@grove/wire';
+import { ErrorCode, encodeMessage } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
 import { applyChange, clusterMembers, isIncremental, versionOf } from './configuration-rules';
@@ -70,6 +70,7 @@ export class ChangeProposer {
     if (!isMember) return null;
     const buildReply: ReplyBuilder = (code, message, index = 0, entryTerm = 0) => ({
       type: 'membershipChangeReply',
+      dryRun: new Uint8Array(0),
       term,
       token,
       code,
@@ -165,7 +166,7 @@ export class ChangeProposer {
         behind: isSelf(replica) ? 0 : raft.distances.entriesBetween(raft.matchIndexOf(replica), raft.commitIndex),
       })),
     };
-    return encodeMembership({ members, version: versionOf(context.tree), featureLevel, dryRun });
+    return encodeMessage('ChangeMembersResponse', { members, version: versionOf(context.tree), featureLevel, dryRun });
   }
 
   private raise(change: MembershipChange, key: string, buildReply: ReplyBuilder): MembershipReply | null {

@@ -1,5 +1,5 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
-import { ErrorCode, decodeMembership, encodeControl, encodeMembershipChange } from '@grove/wire';
+import { ErrorCode, encodeControl, encodeMembershipChange, decodeMessage } from '@grove/wire';
 import type { Membership, MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
 import type { MembershipReply } from './change-proposer';
@@ -181,7 +181,7 @@ export class ChangeRequests {
       return;
     }
     if (request.change.dryRun === true) {
-      const found = reply.dryRun === undefined ? null : decodeMembership(reply.dryRun);
+      const found = reply.dryRun.length === 0 ? null : decodeMessage('ChangeMembersResponse', reply.dryRun);
       if (found !== null && this.requests.delete(request)) request.done(found);
       return;
     }

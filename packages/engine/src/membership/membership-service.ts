@@ -1,6 +1,6 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { CauseMessage, ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
+import { CauseMessage, ErrorCode, encodeControl, decodeMessage, membershipChangeIn } from '@grove/wire';
 import type { ControlMessage, Membership, MembershipChange } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import { probeReply } from '../consensus/bootstrap';
@@ -127,7 +127,7 @@ export class MembershipService {
   onMessage(from: ReplicaId, message: Message, isMember: boolean): void {
     switch (message.type) {
       case 'membershipChange': {
-        const change = decodeMembershipChange(message.change)?.change;
+        const change = membershipChangeIn(decodeMessage('ChangeMembersRequest', message.change)) ?? undefined;
         const reply = change === undefined ? null : this.context.changeProposer.take(from, message.term, message.token, change, isMember);
         if (reply !== null) this.context.transport.send(from, 'control', encodeControl(reply));
         return;

@@ -1,16 +1,6 @@
 import { LIST_BYTES_MAX } from '@grove/tree';
 import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
-import {
-  ByteReader,
-  END_OF_ZXID,
-  ErrorCode,
-  decodeOperation,
-  decodeResult,
-  encodeAnswer,
-  encodeCursor,
-  newAnswerView,
-  readAnswer,
-} from '@grove/wire';
+import { END_OF_ZXID, ErrorCode, decodeOperation, encodeAnswer, encodeCursor, decodeMessage } from '@grove/wire';
 import type { MultiReadPartResult, ReadAtRequest } from '@grove/wire';
 import type { PastZnodes } from '../ports';
 import { queryOf, resultFrom, scopesOf } from './past-results';
@@ -38,14 +28,12 @@ export function* readPast(
   tree.read(operation, 0, operation.length, outcome, caller);
   // The copy outlives the tree's buffer.
   const bytes = outcome.answer.slice();
-  const view = newAnswerView();
-  readAnswer(new ByteReader(bytes), view);
+  const { code = outcome.code, message = '', result: present = null } = decodeMessage('Answer', bytes) ?? {};
   const read = decodeOperation(operation);
-  const { code, message } = view;
   if (read === null || code === ErrorCode.BADARGUMENTS || code === ErrorCode.MARSHALLINGERROR)
     return { code, answer: encodeAnswer({ zxid, code, message }), watch: null };
 
-  const current = { code, result: code === 0 ? decodeResult(read.type, bytes, view.resultStart, view.resultEnd) : null };
+  const current = { code, result: code === 0 ? present : null };
   const isMulti = read.type === 'multiRead' && current.result?.type === 'multiRead';
   const parts = isMulti ? read.parts : [read];
   const results: ReadResult[] = current.result?.type === 'multiRead' ? [...current.result.results] : [current];
@@ -69,7 +57,7 @@ export function* readPast(
     past.result?.type === 'getSubtree' && read.type === 'getSubtree' && (read.pageToken?.length ?? 0) === 0
       ? { ...past.result, cursor: encodeCursor(zxid, END_OF_ZXID) }
       : past.result;
-  const answer = encodeAnswer({ zxid, code: past.code, message: past === current ? message : '', ...(result !== null && { result }) });
+  const answer = encodeAnswer({ zxid, code: past.code, message: past === current ? message : '', result });
   if (answer.length > Math.max(bytes.length, LIST_BYTES_MAX) && result?.type !== 'getData') return null;
   const isMissing = read.type === 'exists' && past.code === ErrorCode.NONODE;
   const isWatched = 'watch' in read && read.watch && (past.code === 0 || isMissing);

@@ -1,6 +1,6 @@
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, decodeUnaryAnswer, decodeUtf8, decodeWatchResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { GetSubtreeOperation, GetSubtreeResult, MultiPart, UnaryAnswer, WatchEvent } from '@grove/wire';
+import type { GetSubtreeRequest, GetSubtreeResponse, MultiPart, UnaryAnswer, WatchEvent } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -14,7 +14,7 @@ function started(): { cluster: TestCluster; writer: TestClient } {
 }
 
 /** Starts a unary getSubtree of /r and returns the array that receives its response. */
-function request(cluster: TestCluster, replica: number, more: Partial<GetSubtreeOperation>): (UnaryAnswer<'getSubtree'> | null)[] {
+function request(cluster: TestCluster, replica: number, more: Partial<GetSubtreeRequest>): (UnaryAnswer<'getSubtree'> | null)[] {
   const answers: (UnaryAnswer<'getSubtree'> | null)[] = [];
   const operation = encodeOperation({ type: 'getSubtree', path: '/r', ...more });
   const call = { operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0 };
@@ -22,7 +22,7 @@ function request(cluster: TestCluster, replica: number, more: Partial<GetSubtree
   return answers;
 }
 
-function page(cluster: TestCluster, replica: number, more: Partial<GetSubtreeOperation>): GetSubtreeResult {
+function page(cluster: TestCluster, replica: number, more: Partial<GetSubtreeRequest>): GetSubtreeResponse {
   const answers = request(cluster, replica, more);
   cluster.clock.until(() => answers.length > 0);
   const result = answers[0]?.result ?? null;

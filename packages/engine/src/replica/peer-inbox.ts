@@ -117,15 +117,14 @@ export class PeerInbox {
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
-      if (decoded.wallMs !== undefined) this.context.voterClocks.record(from, decoded.message, decoded.wallMs);
+      if (decoded.wallMs !== undefined && decoded.wallMs !== 0) this.context.voterClocks.record(from, decoded.message, decoded.wallMs);
       // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
-      if (decoded.samples !== undefined && this.isMember(from, incarnation)) this.onDigests(from, decoded.samples);
-      if (decoded.progress !== undefined && (from === raft.leader || this.isMember(from, incarnation)))
-        progress.onReported(from, decoded.progress);
+      if (decoded.samples && this.isMember(from, incarnation)) this.onDigests(from, decoded.samples);
+      if (decoded.progress && (from === raft.leader || this.isMember(from, incarnation))) progress.onReported(from, decoded.progress);
       const { message } = decoded;
       const deliver = (): void => {
         this.deliver(from, message);
-        if (this.isLeaderHeartbeat(from, message)) health.onHeartbeat(decoded.progress, this.context.nowMs());
+        if (this.isLeaderHeartbeat(from, message)) health.onHeartbeat(decoded.progress ?? undefined, this.context.nowMs());
       };
       if (!this.isLeaderHeartbeat(from, message)) deliver();
       else periodicTasks.run(true, this.context.nowMs() > periodicTasks.deadlineMs, deliver);
@@ -192,8 +191,8 @@ export class PeerInbox {
       case 'sessionReport': {
         if (!this.context.leader.isReadyLeader || !this.isMember(from, incarnation)) return;
         this.context.levels.recordReport(from, message.featureLevel);
-        this.context.changeProposer.connections.set(from, message.connectedMembers ?? 0);
-        this.context.preference.onReport(from, message.leaderPriority ?? 0, this.context.nowMs());
+        this.context.changeProposer.connections.set(from, message.connectedMembers);
+        this.context.preference.onReport(from, message.leaderPriority, this.context.nowMs());
         this.context.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.recordReport(from, message.shortage);
@@ -207,7 +206,7 @@ export class PeerInbox {
         if (from !== this.context.leader.id || message.term !== raft.term) return;
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
-        this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index ?? 0);
+        this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index);
         return;
       case 'probe': {
         this.context.periodicTasks.activate();

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, decodeUnaryAnswer, newAnswerView, readAnswer } from '@grove/wire';
+import { ByteReader, ByteWriter, readAnswer } from '@grove/wire';
 
 const writer = new ByteWriter(32);
 
@@ -13,21 +13,15 @@ export function emptyAnswer(zxid: number, field: number): Uint8Array {
 /** Returns the zxid of an encoded `Answer`, or 0 if it has none. */
 export function zxidOf(answer: Uint8Array): number {
   const reader = new ByteReader(answer);
-  while (reader.next()) {
-    if (reader.key === 2 << 3) return reader.unsigned();
-    reader.skip();
-  }
-  return 0;
+  return reader.seek(2 << 3) ? reader.unsigned() : 0;
 }
 
 /** Returns the OperationField of an encoded `Answer`'s result, or 0 if it has none. */
 export function resultFieldOf(answer: Uint8Array): number {
-  const view = newAnswerView();
-  readAnswer(new ByteReader(answer), view);
-  return view.resultField;
+  return readAnswer(answer)?.resultField ?? 0;
 }
 
 /** Returns the message of an encoded error response. */
 export function messageOf(answer: Uint8Array): string {
-  return decodeUnaryAnswer('sync', answer)?.message ?? '';
+  return readAnswer(answer)?.message ?? '';
 }

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, ErrorCode, causeOf, mayHaveRemedy, withRemedy } from '@grove/wire';
+import { ByteReader, ErrorCode, causeOf, mayHaveRemedy, withRemedy, encodeAnswer } from '@grove/wire';
 
 export const TOO_MANY_STORED_ANSWERS =
   'the responses that clients have not acknowledged use too much memory; wait for responses before sending more writes';
@@ -7,17 +7,11 @@ export const THROTTLED_EARLIER = 'an earlier attempt of this write was throttled
 const MULTI_READS_TOO_LARGE = 'the reads of the multi return too much data; read large znodes in requests of their own';
 
 /** Field numbers of `Answer`. A result follows these fields. */
-const Field = { zxid: 2, code: 3, message: 4, retryAfterMs: 5, cause: 7 } as const;
+const Field = { zxid: 2, message: 4, retryAfterMs: 5 } as const;
 
 /** Encodes the fields of an `Answer` that has no result. */
 export function failedAnswer(zxid: number, code: number, message: string, retryAfterMs: number): Uint8Array {
-  const writer = new ByteWriter(64);
-  writer.integerField(Field.zxid, zxid);
-  writer.integerField(Field.code, code);
-  writer.stringField(Field.message, message);
-  writer.integerField(Field.retryAfterMs, retryAfterMs);
-  writer.stringField(Field.cause, causeOf(message) ?? '');
-  return writer.take();
+  return encodeAnswer({ zxid, code, message, retryAfterMs, cause: causeOf(message) });
 }
 
 /** Returns the tree's response to an operation, with the remedy if it failed. The tree's own bytes stay unchanged. */

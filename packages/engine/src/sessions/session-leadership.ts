@@ -1,6 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionView } from '@grove/tree';
-import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
+import { EntryKind, isMigrating, encodeMessage } from '@grove/wire';
 import type { Context } from '../context';
 import { NO_OWNER } from '../log/forwarder';
 import { isClosing } from './closing-sessions';
@@ -162,7 +162,10 @@ export class SessionLeadership {
 
   private endExpired(sessionIds: readonly number[]): void {
     const { tree } = this.context;
-    const payload = encodeSessionsExpired({ sessionIds, generations: sessionIds.map((id) => tree.session(id)?.generation ?? 0) });
+    const payload = encodeMessage('peer.SessionsExpired', {
+      sessionIds,
+      generations: sessionIds.map((id) => tree.session(id)?.generation ?? 0),
+    });
     const entry = { kind: EntryKind.sessionExpire, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
     this.context.forwarder.addWithdrawable(NO_OWNER, 0, entry, payload);
   }

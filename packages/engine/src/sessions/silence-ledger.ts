@@ -1,4 +1,4 @@
-import { decodeSilentSessions } from '@grove/wire';
+import { decodeMessage } from '@grove/wire';
 import type { EntryView } from '@grove/wire';
 
 /** The leader had not confirmed a session for `silentMs`. The record is void if the session's generation has changed since. */
@@ -19,7 +19,7 @@ export class SilenceLedger {
   /** Called for each applied clock entry. */
   onEntry({ buffer, operationStart, operationEnd }: EntryView): void {
     if (operationEnd === operationStart) return;
-    const payload = decodeSilentSessions(buffer, operationStart, operationEnd);
+    const payload = decodeMessage('peer.SilentSessions', buffer, operationStart, operationEnd);
     if (payload === null || payload.isComplete) this.sessions.clear();
     if (payload === null) return;
     for (const id of payload.activeSessionIds) this.sessions.delete(id);

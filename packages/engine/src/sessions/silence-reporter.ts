@@ -1,4 +1,4 @@
-import { EntryKind, encodeSilentSessions } from '@grove/wire';
+import { EntryKind, encodeMessage } from '@grove/wire';
 import type { SilentSessions } from '@grove/wire';
 import type { Context } from '../context';
 
@@ -85,6 +85,11 @@ export class SilenceReporter {
       this.hasUnknownList = false;
     };
     // An outcome is unknown only after a snapshot is installed, which ends this replica's term as leader.
-    this.context.forwarder.addWithdrawable({ onApplied, onOutcomeUnknown: () => undefined }, 0, CLOCK_ENTRY, encodeSilentSessions(payload));
+    this.context.forwarder.addWithdrawable(
+      { onApplied, onOutcomeUnknown: () => undefined },
+      0,
+      CLOCK_ENTRY,
+      encodeMessage('peer.SilentSessions', payload),
+    );
   }
 }

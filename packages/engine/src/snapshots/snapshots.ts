@@ -3,7 +3,7 @@ import { CONFIRMED, SnapshotStore, UNCONFIRMED, openChunk } from '@grove/storage
 import type { Attempted, KeyValueStore, Provenance, SnapshotInfo } from '@grove/storage';
 import { SnapshotLoader, UnsupportedSnapshotFormatError, checkSnapshotFormat } from '@grove/tree';
 import type { Tree, TreeOptions } from '@grove/tree';
-import type { StateDigest } from '../integrity/digest-guard';
+import type { StateDigest } from './state-digest';
 import type { Clock, Host } from '../ports';
 
 export interface LoadedSnapshot {

@@ -1,7 +1,7 @@
 import { electorateOf, isQuorum } from '@grove/raft';
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { decodeMembership, encodeControl, encodeMembershipChange } from '@grove/wire';
+import { encodeControl, encodeMembershipChange, decodeMessage } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { EnginePorts, TimerHandle } from '../ports';
@@ -71,8 +71,8 @@ export class UpgradeGate {
 
   onMessage(from: ReplicaId, message: ControlMessage): void {
     if (message.type === 'heartbeat') this.leader = { id: from, term: message.term };
-    else if (message.type === 'membershipChangeReply' && message.dryRun !== undefined) {
-      if ((decodeMembership(message.dryRun)?.featureLevel ?? 0) >= this.options.featureLevelMin) this.open();
+    else if (message.type === 'membershipChangeReply' && message.dryRun.length > 0) {
+      if ((decodeMessage('ChangeMembersResponse', message.dryRun)?.featureLevel ?? 0) >= this.options.featureLevelMin) this.open();
     } else if (message.type === 'probeReply' && message.version > this.version) {
       this.version = message.version;
       this.config = decodeConfig(message.initialConfig) ?? this.config;

@@ -6,7 +6,7 @@ import type { TestReplica } from './test-cluster';
 /** Returns the change that imports a persistent znode, unless `fields` specifies another kind. */
 export function importedZnode(path: string, czxid: number, fields: Partial<ImportedZnode> = {}): ImportChange {
   const stat = { czxid, mzxid: czxid, pzxid: czxid, ctimeMs: 1_000, mtimeMs: 1_000, version: 0, creations: 0, aversion: 0 };
-  return { type: 'znode', znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...stat, ...fields } };
+  return { znode: { path, data: null, acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...stat, ...fields } };
 }
 
 /** Sends a batch as the superuser. `result` is set once the replica answers. */

@@ -128,9 +128,9 @@ export class TestClient {
         });
         this.received.push(`answer ${answer.id}`);
       },
-      onEvent: (type, path, zxid, details) => {
+      onEvent: ({ type, path, zxid, ...details }) => {
         this.events.push({ type, path, zxid });
-        this.details.push(details ?? {});
+        this.details.push(details);
         this.received.push(`${type} ${path}`);
       },
       onPong: (_id, zxid, confirmedMsAgo, behindMs) => {

@@ -1,13 +1,5 @@
 import { CLOSING_MARKER, openerMarkers, parseOpenerMarker } from '@grove/tree';
-import {
-  EntryKind,
-  ErrorCode,
-  closeOperation,
-  decodeUtf8,
-  encodeSessionAuthenticated,
-  encodeSessionOpened,
-  isMigrating,
-} from '@grove/wire';
+import { EntryKind, ErrorCode, closeOperation, decodeUtf8, isMigrating, encodeMessage } from '@grove/wire';
 import type { Caller, Credential, SessionCredentials, SessionResult } from '../api';
 import { passwordLogin } from '../authentication/authenticator';
 import type { Context } from '../context';
@@ -104,7 +96,7 @@ export class UnarySessions {
       return;
     }
     const timeoutMs = this.context.sessionAdmission.negotiateTimeoutMs(requestedTimeoutMs);
-    const operation = encodeSessionOpened({ timeoutMs, secretHash: hashSessionSecret(secret), identities });
+    const operation = encodeMessage('peer.SessionOpened', { timeoutMs, secretHash: hashSessionSecret(secret), identities });
     const endOpening = this.context.sessionCounts.beginOpening(identityName(identities));
     this.context.unary.pending.submit(
       { kind: EntryKind.sessionOpen, sessionId: 0, operation },
@@ -212,7 +204,7 @@ export class UnarySessions {
     else if (isMigrating(tree.imports.phase) && (tree.session(sessionId)?.zookeeperId ?? null) !== null)
       fail(ErrorCode.BADARGUMENTS, `session ${sessionId} belongs to ZooKeeper until the migration has finished`);
     else {
-      const operation = encodeSessionAuthenticated({ identities: [CLOSING_MARKER] });
+      const operation = encodeMessage('peer.SessionAuthenticated', { identities: [CLOSING_MARKER] });
       unary.pending.submit(
         { kind: EntryKind.sessionAuth, sessionId, operation },
         (_zxid, { code }) => {

@@ -10,7 +10,7 @@ import {
   encodePolicy,
   writeWatchEvent,
 } from '@grove/wire';
-import type { AccessRule, Operation, SetWatchesOperation } from '@grove/wire';
+import type { AccessRule, Operation, SetWatchesRequest } from '@grove/wire';
 import type { HistoryAccess } from '../api';
 import type { EngineOptions } from '../options';
 import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../ports';
@@ -156,7 +156,7 @@ class Setup implements MissedEventsPort {
     return client;
   }
 
-  setWatches(paths: Partial<SetWatchesOperation> = { persistentRecursivePaths: ['/w'] }): Operation {
+  setWatches(paths: Partial<SetWatchesRequest> = { persistentRecursivePaths: ['/w'] }): Operation {
     const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
     return { type: 'setWatches', relativeZxid: this.startZxid, ...none, ...paths };
   }
@@ -353,7 +353,7 @@ describe('a watch whose changes are in memory without their values', () => {
   test.each(cases)('in a session, %s', (_, fault, absent) => {
     const setup = withoutValues(fault);
     const watch = { type: 'addWatch', path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
-    const client = setup.session(setup.setWatches({ persistentWatches: [watch] }));
+    const client = setup.session(setup.setWatches({ persistentWatches: [{ watch }] }));
     setup.settle();
     expect([client.answerTo(1).code, pathsOf(client)]).toEqual([0, setup.paths]);
     expect(client.details.filter(({ dataAbsent }) => dataAbsent === true)).toHaveLength(absent);
@@ -364,7 +364,7 @@ describe('a watch whose changes are in memory without their values', () => {
     setup.writer.do(create('/brief'));
     setup.writer.do({ type: 'delete', path: '/brief', version: null });
     const watch = { type: 'addWatch', path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
-    const client = setup.session(setup.setWatches({ persistentWatches: [watch], existsPaths: ['/brief'] }));
+    const client = setup.session(setup.setWatches({ persistentWatches: [{ watch }], existsPaths: ['/brief'] }));
     setup.settle();
     expect([pathsOf(client), setup.reads]).toEqual([[...setup.paths, '/brief'], 1]);
   });

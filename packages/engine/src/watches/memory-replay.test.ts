@@ -31,7 +31,7 @@ test('P7: a session that has missed more values than its backlog may hold gets t
   if (stream === undefined) throw new Error('the replica is down');
   client.openOver(stream, 40_000);
   const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
-  client.add({ type: 'setWatches', relativeZxid, ...none, persistentWatches: [watch] });
+  client.add({ type: 'setWatches', relativeZxid, ...none, persistentWatches: [{ watch }] });
   client.flush();
   cluster.clock.run(1_000);
   // Other sessions keep writing while the replay waits for its client.

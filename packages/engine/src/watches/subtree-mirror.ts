@@ -1,16 +1,20 @@
 import { EventType, RequestedValues, Visibility } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, ReadOutcome, ResolvedPrincipal, Tree } from '@grove/tree';
 import {
-  ByteReader,
   ByteWriter,
   END_OF_ZXID,
   ErrorCode,
-  OperationField,
   encodeOperation,
   encodeUtf8,
   isWithin,
   parentOf,
   writeWatchEvent,
+  ByteReader,
+  readAnswer,
+  ResultView,
+  SubtreeNodeView,
+  OperationField,
+  decodeUtf8,
 } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -252,26 +256,25 @@ export class SubtreeMirror {
       else this.isRefused = true;
       return PAGE_WORK;
     }
-    for (const [field, bytes] of fieldsOf(new Map(fieldsOf(outcome.answer)).get(OperationField.getSubtree) ?? NO_BYTES)) {
-      if (field === 1) this.sendListed(bytes);
-      else if (field === 2) this.listings.push({ path, pageToken: new Uint8Array(bytes) });
-    }
+    const { answer } = outcome;
+    const { resultStart, resultEnd } = readAnswer(answer) ?? {};
+    const nodes = new ByteReader(answer, resultStart, resultEnd);
+    const {
+      nodesKey,
+      nextPageTokenStart: tokenStart,
+      nextPageTokenEnd: tokenEnd,
+    } = new ResultView().read(nodes, OperationField.getSubtree);
+    for (nodes.reset(answer, resultStart, resultEnd); nodes.seek(nodesKey);) nodes.message((node) => this.sendListed(node));
+    if (tokenEnd > tokenStart) this.listings.push({ path, pageToken: new Uint8Array(answer.subarray(tokenStart, tokenEnd)) });
     return PAGE_WORK + ZNODE_WORK * outcome.rows;
   }
 
-  /** Sends an encoded SubtreeNode, unless it is unreadable. */
-  private sendListed(node: Uint8Array): void {
-    const reader = new ByteReader(node);
-    let path = '';
-    const value: { data: Uint8Array; stat?: Uint8Array; noData?: true } = { data: NO_BYTES };
-    while (reader.next()) {
-      const field = reader.key >>> 3;
-      if (field === 1) path = reader.string();
-      else if (field === 2) value.data = reader.bytes();
-      else if (field === 3) value.stat = reader.bytes();
-      else if (reader.boolean() && field === 4) value.noData = true;
-    }
-    if (value.stat !== undefined) this.send(EventType.created, path, this.tree.appliedZxid, value);
+  /** Sends a SubtreeNode, unless it is unreadable. */
+  private sendListed(reader: ByteReader): void {
+    const { buffer } = reader;
+    const { pathStart, pathEnd, dataStart, dataEnd, statStart, statEnd, noData } = new SubtreeNodeView().read(reader);
+    const value = { data: buffer.subarray(dataStart, dataEnd), stat: buffer.subarray(statStart, statEnd), noData };
+    if (statEnd !== 0) this.send(EventType.created, decodeUtf8(buffer, pathStart, pathEnd) ?? '', this.tree.appliedZxid, value);
   }
 
   /** Sends the present value of a znode, if it belongs in the map. */
@@ -331,12 +334,4 @@ export class SubtreeMirror {
 
 export function levelOf(path: string): number {
   return path === '/' ? 0 : path.split('/').length - 1;
-}
-
-/** Returns the number and the content of each length-delimited field of a message. */
-function* fieldsOf(message: Uint8Array): Generator<[number, Uint8Array]> {
-  for (const reader = new ByteReader(message); reader.next();) {
-    if ((reader.key & 7) === 2) yield [reader.key >>> 3, reader.bytes()];
-    else reader.skip();
-  }
 }

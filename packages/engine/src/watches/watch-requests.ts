@@ -1,6 +1,6 @@
 import type { WatchKind, WatchOptions } from '@grove/tree';
-import { ByteReader, WatchEventTypeNumber, decodeOperation } from '@grove/wire';
-import type { AddWatchOperation, WatcherType } from '@grove/wire';
+import { WatchEventTypeNumber, decodeOperation, ByteReader, AddWatchRequestView, WatchModeNames } from '@grove/wire';
+import type { AddWatchRequest, WatcherType } from '@grove/wire';
 
 /** A watch to register. */
 export interface WatchToSet {
@@ -27,7 +27,7 @@ const KINDS: Readonly<Record<WatcherType, readonly WatchKind[]>> = {
   persistentRecursive: ['persistentRecursive'],
 };
 
-function watchOf(operation: AddWatchOperation): WatchToSet {
+function watchOf(operation: AddWatchRequest): WatchToSet {
   let types = 0;
   for (const type of operation.types ?? []) types |= 1 << WatchEventTypeNumber[type];
   const options = { types, withData: operation.withData === true, withPreviousData: operation.withPreviousData === true };
@@ -39,20 +39,10 @@ function watchOf(operation: AddWatchOperation): WatchToSet {
 export function decodeAddWatch(operation: Uint8Array): WatchToSet | 'badMode' | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type === 'addWatch') return watchOf(decoded);
-  return hasUnknownMode(operation) ? 'badMode' : null;
-}
-
-function hasUnknownMode(operation: Uint8Array): boolean {
   const reader = new ByteReader(operation);
-  if (!reader.next() || (reader.key & 7) !== 2) return false;
-  const outer = reader.enter();
-  let mode = 0;
-  while (reader.next()) {
-    if (reader.key === 2 << 3) mode = reader.int32();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return !reader.failed && mode !== 1 && mode !== 2;
+  reader.next();
+  const { mode } = reader.message((request) => new AddWatchRequestView().read(request));
+  return !reader.failed && WatchModeNames[mode] === undefined ? 'badMode' : null;
 }
 
 /** Decodes a removeWatches or checkWatches request. Returns null if it is malformed. */
@@ -77,7 +67,7 @@ export function decodeSetWatches(operation: Uint8Array): SetWatches | null {
       ...of('child', decoded.childPaths),
       ...of('persistent', decoded.persistentPaths),
       ...of('persistentRecursive', decoded.persistentRecursivePaths),
-      ...(decoded.persistentWatches ?? []).map(watchOf),
+      ...(decoded.persistentWatches ?? []).map(({ watch }) => watchOf(watch)),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import { ErrorCode, decodeWatchResponse, encodeUtf8 } from '@grove/wire';
-import type { Acl, MultiPart, Operation, SetWatchesOperation, WatchEvent } from '@grove/wire';
+import type { Acl, MultiPart, Operation, SetWatchesRequest, WatchEvent } from '@grove/wire';
 import type { WatchCall } from '../api';
 import { CHANGES_PER_TURN, EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
@@ -24,7 +24,7 @@ const set = (path: string, data: string): Extract<Operation, { type: 'setData' }
   version: null,
 });
 
-function again(relativeZxid: number, overrides: Partial<SetWatchesOperation>): SetWatchesOperation {
+function again(relativeZxid: number, overrides: Partial<SetWatchesRequest>): SetWatchesRequest {
   const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
   return { type: 'setWatches', relativeZxid, ...none, ...overrides };
 }
@@ -192,7 +192,7 @@ describe('event values', () => {
     watcher.events.length = 0;
     watcher.details.length = 0;
     const watch = { type: 'addWatch', path: '/v', mode: 'persistent', withData: true, withPreviousData: true } as const;
-    expect(watcher.do(again(disconnectedAtZxid, { persistentWatches: [watch] })).code).toBe(0);
+    expect(watcher.do(again(disconnectedAtZxid, { persistentWatches: [{ watch }] })).code).toBe(0);
     expect(watcher.events.map(({ type }, at) => shown(type, watcher.details[at] ?? {}))).toEqual(expected);
   });
 
@@ -212,7 +212,7 @@ describe('event values', () => {
     testCluster.untilConverged();
     const watcher = new TestClient(testCluster).open(2, 40_000);
     const watch = { type: 'addWatch', path: '/v', mode: 'persistent', withData: true, withPreviousData: true } as const;
-    expect(watcher.do(again(since, { persistentWatches: [watch] })).code).toBe(0);
+    expect(watcher.do(again(since, { persistentWatches: [{ watch }] })).code).toBe(0);
     expect(watcher.events.map(({ type, path }) => `${type} ${path}`)).toEqual(['dataChanged /v', 'dataChanged /v']);
     expect(watcher.details[0]).toEqual({ dataAbsent: true, previousDataAbsent: true });
     expect(text(watcher.details[1]?.data)).toBe('three');

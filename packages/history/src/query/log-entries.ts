@@ -1,7 +1,7 @@
 import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import { OperationDecoder, type DecodedOperation } from '@grove/tree';
-import { BlockBodyReader, EntryKind, ErrorCode, OperationField, type EntryView } from '@grove/wire';
+import type { OperationView } from '@grove/wire';
+import { BlockBodyReader, EntryKind, ErrorCode, OperationField, type EntryView, OperationReader } from '@grove/wire';
 import type { HistorySource } from '../history-source';
 import type { QueryBudget } from './query-budget';
 import { inconsistentHistory } from './query-errors';
@@ -20,7 +20,7 @@ export class LogEntries {
   /** Decoded entries by position. Most blocks are read for one entry, so only the requested ones are stored until a caller goes back. */
   private readonly entries = new Map<number, EntryView>();
   private storesAll = false;
-  private readonly decoder = new OperationDecoder();
+  private readonly decoder = new OperationReader();
   private decodedEntry: EntryView | null = null;
   private readonly kept = new Map<number, EntryView>();
   private keptBytes = 0;
@@ -80,7 +80,7 @@ export class LogEntries {
   }
 
   /** Returns the write at a zxid of the loaded block, and its operation or one part of its multi. Valid until the next call. */
-  writeAt(zxid: number, part: number): { readonly entry: EntryView; readonly operation: DecodedOperation } {
+  writeAt(zxid: number, part: number): { readonly entry: EntryView; readonly operation: OperationView } {
     const { decoder } = this;
     const entry = this.entryAt(zxid);
     if (entry?.kind !== EntryKind.command) throw notAWrite(zxid);

@@ -1,6 +1,6 @@
 import { ChangeNumber, EventType, readUtf8, RequestedValues } from '@grove/tree';
-import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, Right, writeStat, writeWatchEvent } from '@grove/wire';
-import type { EncodedEventDetails, Stat } from '@grove/wire';
+import { ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, Right, writeWatchEvent, encodeMessage } from '@grove/wire';
+import type { EncodedEventDetails } from '@grove/wire';
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
 import { pathEndOf, pathStartOf, positionOf, type Position } from './batch-columns';
@@ -171,17 +171,9 @@ function valuesOf(query: QueryState, values: ValueLoader, change: WindowChange, 
   }
   const childFields = access.hidesChildrenOf(path) ? { pzxid: 0, cversion: 0, numChildren: 0 } : {};
   return {
-    ...(needsData && { data: values.dataOf(after), stat: encodeStat({ ...states.statOf(after), ...childFields }) }),
+    ...(needsData && { data: values.dataOf(after), stat: encodeMessage('Stat', { ...states.statOf(after), ...childFields }) }),
     ...(needsData && states.hasFlag(after, Flag.noData) && { noData: true }),
     ...(needsPreviousData && { previousData: values.dataOf(before) }),
     ...(needsPreviousData && states.hasFlag(before, Flag.noData) && { noPreviousData: true }),
   };
-}
-
-function encodeStat(stat: Stat): Uint8Array {
-  const writer = new ByteWriter(128);
-  writeStat(writer, 1, stat);
-  const reader = new ByteReader(writer.view());
-  reader.next();
-  return reader.bytes();
 }

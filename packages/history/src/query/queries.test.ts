@@ -10,7 +10,7 @@ import {
   POLICY_PATH,
   END_OF_ZXID,
 } from '@grove/wire';
-import type { AccessPolicy, Acl, CreateOperation, DiffRequest, ListChangesRequest, Operation, ReadAtRequest } from '@grove/wire';
+import type { AccessPolicy, Acl, CreateRequest, DiffRequest, ListChangesRequest, Operation, ReadAtRequest } from '@grove/wire';
 import type { MissedWatch } from '../history-queries';
 import { collect, MemoryHistory, SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';
@@ -23,7 +23,7 @@ const OPEN: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'an
 const POLICY: AccessPolicy = { anonymous: true, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules: [] };
 
 const text = (bytes?: Uint8Array): string => Buffer.from(bytes ?? []).toString();
-const create = (path: string, data = '', more: Partial<CreateOperation> = {}): CreateOperation => ({
+const create = (path: string, data = '', more: Partial<CreateRequest> = {}): CreateRequest => ({
   type: 'create',
   path,
   data: encodeUtf8(data),

@@ -1,5 +1,5 @@
 import { ByteArena, isImplicit, nextVersion, type ScannedZnode } from '@grove/tree';
-import { NodeKindNumber, nodeKindOf, type Stat } from '@grove/wire';
+import { NodeKindNumber, type Stat, NodeKindNames } from '@grove/wire';
 import type { QueryBudget } from './query-budget';
 import { RowTable } from './row-table';
 
@@ -194,7 +194,7 @@ export class ZnodeStates extends RowTable {
       version: this.word(state, Word.version),
       cversion: (2 * this.word(state, Word.creations) - numChildren) | 0,
       aversion: this.word(state, Word.aversion),
-      kind: isKept ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
+      kind: isKept ? 'persistent' : (NodeKindNames[kind] ?? 'unknown'),
       ownerSessionId: kind === NodeKindNumber.ephemeral ? owner : 0,
       ttlMs: kind === NodeKindNumber.ttl ? owner : 0,
       dataLength: this.word(state, Word.dataLength),

@@ -1,7 +1,7 @@
 import type { Block, LogPosition } from '@grove/raft';
 import { blockCodec, bodyOf, encodeLevel, endOf, LOG_ORIGIN } from '@grove/storage';
 import { FEATURE_LEVEL_NEWEST, readUtf8, Tree, type ChangeColumns, type Outcome } from '@grove/tree';
-import { BlockBodyReader, encodeBlockBody, encodeOperation, encodeSessionOpened, EntryGroupBuilder, EntryKind } from '@grove/wire';
+import { BlockBodyReader, encodeBlockBody, encodeOperation, EntryGroupBuilder, EntryKind, encodeMessage } from '@grove/wire';
 import type { HistoryPoint, Operation } from '@grove/wire';
 import type { HistoryQueries, QueryContext } from '../history-queries';
 import type { BaseSnapshot, ChangeBatch, HistorySource } from '../history-source';
@@ -103,7 +103,10 @@ export class MemoryHistory {
 
   openSession(identities: readonly string[]): number {
     this.append([
-      { kind: EntryKind.sessionOpen, payload: encodeSessionOpened({ timeoutMs: 10_000, secretHash: new Uint8Array(32), identities }) },
+      {
+        kind: EntryKind.sessionOpen,
+        payload: encodeMessage('peer.SessionOpened', { timeoutMs: 10_000, secretHash: new Uint8Array(32), identities }),
+      },
     ]);
     this.identities.set(this.zxid, identities);
     return this.zxid;

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@grove/test-kit';
-import { encodeOperation, encodeSessionsExpired, encodeZnodesReaped, EntryKind } from '@grove/wire';
-import type { Acl, CreateOperation, DeleteOperation, MultiPart, Operation, SetDataOperation } from '@grove/wire';
+import { encodeOperation, EntryKind, encodeMessage } from '@grove/wire';
+import type { Acl, CreateRequest, DeleteRequest, MultiPart, Operation, SetDataRequest } from '@grove/wire';
 import { SUPERUSER, type MemoryHistory, type TestEntry } from './memory-history';
 
 export const ANN: readonly string[] = ['digest:ann:c2VjcmV0', 'ip:10.0.0.1'];
@@ -33,7 +33,7 @@ function randomData(random: SeededRandom): { readonly data: Uint8Array; readonly
   return { data: new Uint8Array(random.pick([0, 1, 1, 20, 900])).fill(random.below(3)) };
 }
 
-function randomChange(random: SeededRandom): CreateOperation | DeleteOperation | SetDataOperation {
+function randomChange(random: SeededRandom): CreateRequest | DeleteRequest | SetDataRequest {
   const path = randomPath(random);
   const roll = random.below(10);
   if (roll < 3) return { type: 'setData', path, ...randomData(random), version: null };
@@ -83,8 +83,13 @@ export function applyRandomBlocks(history: MemoryHistory, random: SeededRandom, 
     const roll = random.below(100);
     const sessionId = random.pick(sessions);
     if (roll < 1) return { kind: EntryKind.command, payload: encodeOperation({ type: 'close' }), sessionId };
-    if (roll < 2) return { kind: EntryKind.sessionExpire, payload: encodeSessionsExpired({ sessionIds: sessions, generations: [1, 1] }) };
-    if (roll < 7) return { kind: EntryKind.reap, payload: encodeZnodesReaped(history.tree.reapable(history.timeMs, 100)) };
+    if (roll < 2)
+      return {
+        kind: EntryKind.sessionExpire,
+        payload: encodeMessage('peer.SessionsExpired', { sessionIds: sessions, generations: [1, 1] }),
+      };
+    if (roll < 7)
+      return { kind: EntryKind.reap, payload: encodeMessage('peer.ZnodesReaped', { znodes: history.tree.reapable(history.timeMs, 100) }) };
     const payload = encodeOperation(randomWrite(random));
     return { kind: EntryKind.command, payload, sessionId: random.below(3) === 0 ? 0 : sessionId, caller: random.pick(CALLERS) };
   };

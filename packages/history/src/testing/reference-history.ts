@@ -3,9 +3,8 @@ import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
 import { ReferenceTree, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
-import { BlockBodyReader, decodeOperation } from '@grove/wire';
+import { BlockBodyReader, decodeOperation, decodeMessage } from '@grove/wire';
 import { EntryKind, type ChangeCause, type ChangeType, type EntryView, type HistoryPoint, type Origin, type Stat } from '@grove/wire';
-import { decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired, decodeZnodesReaped } from '@grove/wire/dist/testing/codecs';
 
 const CONFIG = '/zookeeper/config';
 
@@ -155,22 +154,22 @@ export class ReferenceHistory {
     const payload = entry.buffer.subarray(entry.operationStart, entry.operationEnd);
     switch (entry.kind) {
       case EntryKind.sessionOpen:
-        tree.open(zxid, timeMs, decodeSessionOpened(payload, 0, payload.length)?.identities);
+        tree.open(zxid, timeMs, decodeMessage('peer.SessionOpened', payload, 0, payload.length)?.identities);
         return 'cluster';
       case EntryKind.sessionAttach: {
-        const attached = decodeSessionAttached(payload, 0, payload.length);
+        const attached = decodeMessage('peer.SessionAttached', payload, 0, payload.length);
         const generation = tree.sessions.get(attached?.sessionId ?? 0)?.generation;
         if (attached !== null && (attached.generation ?? generation) === generation) tree.attach(attached.sessionId, attached.identities);
         tree.expire(zxid, timeMs, [], []);
         return 'cluster';
       }
       case EntryKind.sessionExpire: {
-        const expired = decodeSessionsExpired(payload, 0, payload.length);
+        const expired = decodeMessage('peer.SessionsExpired', payload, 0, payload.length);
         tree.expire(zxid, timeMs, expired?.sessionIds ?? [], expired?.generations ?? []);
         return 'sessionExpired';
       }
       case EntryKind.reap:
-        tree.reap(zxid, timeMs, decodeZnodesReaped(payload, 0, payload.length) ?? []);
+        tree.reap(zxid, timeMs, decodeMessage('peer.ZnodesReaped', payload, 0, payload.length)?.znodes ?? []);
         return 'cluster';
       case EntryKind.command:
       case EntryKind.noop: {

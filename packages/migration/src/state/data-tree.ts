@@ -128,12 +128,12 @@ export class DataTree {
     const closed: ImportChange[] = [];
     for (const [id, existed] of this.taken?.sessions ?? []) {
       const session = this.session(id);
-      if (session !== null && !existed) opened.push({ type: 'session', session });
-      if (session === null && existed) closed.push({ type: 'closedSession', id });
+      if (session !== null && !existed) opened.push({ session });
+      if (session === null && existed) closed.push({ closedSessionId: id });
     }
     const changes = opened.concat(
-      deleted.sort((a, b) => b.pathLength - a.pathLength).map((record) => ({ type: 'deletedZnode', path: pathText(record.path) })),
-      written.sort(compareImportOrder).map((record) => ({ type: 'znode', znode: this.imported(record) })),
+      deleted.sort((a, b) => b.pathLength - a.pathLength).map((record) => ({ deletedPath: pathText(record.path) })),
+      written.sort(compareImportOrder).map((record) => ({ znode: this.imported(record) })),
       closed,
     );
     this.trackChanges();

@@ -9,8 +9,8 @@ export class Mirror {
   private readonly sessions = new Map<bigint, ImportedSession>();
 
   constructor(private readonly state: ZooKeeperState) {
-    this.apply(state.sessions().map((session) => ({ type: 'session', session })));
-    this.apply([...state.znodes()].map((znode) => ({ type: 'znode', znode })));
+    this.apply(state.sessions().map((session) => ({ session })));
+    this.apply([...state.znodes()].map((znode) => ({ znode })));
   }
 
   apply(changes: readonly ImportChange[]): void {
@@ -19,11 +19,17 @@ export class Mirror {
       if (isBroken) throw new Error(`out of order: ${JSON.stringify(change, showBigint)}`);
     };
     for (const change of changes) {
-      if (change.type === 'session') sessions.set(change.session.id, change.session);
-      else if (change.type === 'closedSession') {
-        refuseIf([...znodes.values()].some(({ owner }) => owner === change.id) || !sessions.delete(change.id), change);
-      } else if (change.type === 'deletedZnode') {
-        refuseIf([...znodes.keys()].some((path) => path.startsWith(`${change.path}/`)) || !znodes.delete(change.path), change);
+      if ('session' in change) sessions.set(change.session.id, change.session);
+      else if ('closedSessionId' in change) {
+        refuseIf(
+          [...znodes.values()].some(({ owner }) => owner === change.closedSessionId) || !sessions.delete(change.closedSessionId),
+          change,
+        );
+      } else if ('deletedPath' in change) {
+        refuseIf(
+          [...znodes.keys()].some((path) => path.startsWith(`${change.deletedPath}/`)) || !znodes.delete(change.deletedPath),
+          change,
+        );
       } else {
         const { path, owner } = change.znode;
         const hasParent = path === '/' || znodes.has(path.slice(0, path.lastIndexOf('/')) || '/');

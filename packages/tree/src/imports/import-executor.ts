@@ -1,4 +1,4 @@
-import { CauseMessage, ErrorCode, POLICY_PATH, decodeImportBatch } from '@grove/wire';
+import { CauseMessage, ErrorCode, POLICY_PATH, decodeMessage } from '@grove/wire';
 import type { ExportStep, ImportBatch, ImportChange, ImportedSession } from '@grove/wire';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
@@ -34,8 +34,8 @@ export class ImportExecutor {
   apply(entry: EntryView): number {
     this.reason = '';
     if (this.state.featureLevel < Feature.zookeeperImport) return ErrorCode.UNIMPLEMENTED;
-    const batch = decodeImportBatch(entry.buffer.subarray(entry.operationStart, entry.operationEnd))?.batch;
-    if (batch === undefined) return ErrorCode.MARSHALLINGERROR;
+    const batch = decodeMessage('ImportStateRequest', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (batch === null) return ErrorCode.MARSHALLINGERROR;
     const { runId, sequence } = this.state.imports;
     if (runId !== 0 && batch.runId === runId && batch.sequence >= 1 && batch.sequence <= sequence) return ErrorCode.OK;
     const step = this.state.featureLevel >= Feature.zookeeperExport ? batch.exportStep : undefined;
@@ -102,16 +102,11 @@ export class ImportExecutor {
   }
 
   private applyChange(change: ImportChange): string | null {
-    switch (change.type) {
-      case 'znode':
-        return change.znode.path === CONFIG_PATH ? null : describe('import', change.znode.path, this.znodes.put(change.znode));
-      case 'deletedZnode':
-        return change.path === POLICY_PATH ? null : describe('delete', change.path, this.znodes.delete(change.path));
-      case 'session':
-        return this.openSession(change.session);
-      case 'closedSession':
-        return this.closeSession(change.id);
-    }
+    if ('session' in change) return this.openSession(change.session);
+    if ('closedSessionId' in change) return this.closeSession(change.closedSessionId);
+    if ('znode' in change)
+      return change.znode.path === CONFIG_PATH ? null : describe('import', change.znode.path, this.znodes.put(change.znode));
+    return change.deletedPath === POLICY_PATH ? null : describe('delete', change.deletedPath, this.znodes.delete(change.deletedPath));
   }
 
   private openSession({ id, timeoutMs }: ImportedSession): string | null {

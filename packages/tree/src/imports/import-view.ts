@@ -1,4 +1,4 @@
-import { nodeKindOf } from '@grove/wire';
+import { NodeKindNames } from '@grove/wire';
 import type { Acl, ImportPhase, ImportedSession, ImportedZnode } from '@grove/wire';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
@@ -77,7 +77,7 @@ export class ImportView {
     const { store } = this.state;
     const { columns } = store;
     const path = store.pathOf(row);
-    const kind = nodeKindOf(columns.get(row, Field.kind)) ?? 'persistent';
+    const kind = NodeKindNames[columns.get(row, Field.kind)] ?? 'persistent';
     const ownerOrTtl = columns.getNumber(row, NumberField.owner);
     return {
       path: readUtf8(path, 0, path.length),

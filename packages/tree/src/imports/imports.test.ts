@@ -1,5 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import { EntryKind, ErrorCode, POLICY_PATH, encodeImportBatch, encodeSessionAttached, encodeUtf8 } from '@grove/wire';
+import { EntryKind, ErrorCode, POLICY_PATH, encodeUtf8, encodeMessage } from '@grove/wire';
 import type { Acl, ExportStep, ImportBatch, ImportChange, ImportedZnode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { importedSecretHash } from '../state/imported-secret';
@@ -14,8 +14,8 @@ function znode(path: string, fields: Partial<ImportedZnode> = {}): ImportedZnode
   const stat = { czxid: 10, mzxid: 20, pzxid: 30, ctimeMs: 1_000, mtimeMs: 2_000, version: 3, creations: 0, aversion: 5 };
   return { path, data: encodeUtf8('data'), acl: [], kind: 'persistent', owner: 0n, ttlMs: 0, ...stat, ...fields };
 }
-const put = (path: string, fields?: Partial<ImportedZnode>): ImportChange => ({ type: 'znode', znode: znode(path, fields) });
-const session = (id = OWNER, timeoutMs = 6_000): ImportChange => ({ type: 'session', session: { id, timeoutMs } });
+const put = (path: string, fields?: Partial<ImportedZnode>): ImportChange => ({ znode: znode(path, fields) });
+const session = (id = OWNER, timeoutMs = 6_000): ImportChange => ({ session: { id, timeoutMs } });
 
 class Importer extends TreeDriver {
   private sequence = 0;
@@ -29,7 +29,7 @@ class Importer extends TreeDriver {
   send(changes: readonly ImportChange[], fields: Partial<ImportBatch> = {}): string {
     this.sequence = fields.sequence ?? this.sequence + 1;
     const batch = { runId: 7, sequence: this.sequence, sourceZxid: SOURCE_ZXID, changes, finish: false, ...fields };
-    const { code, answer } = this.entry(EntryKind.import, encodeImportBatch(batch));
+    const { code, answer } = this.entry(EntryKind.import, encodeMessage('ImportStateRequest', batch));
     return code === ErrorCode.OK ? 'ok' : answer?.message || String(code);
   }
 
@@ -95,7 +95,7 @@ test("attaching to an imported session does not inherit the previous connection'
   const sessionId = importer.tree.imports.sessionOf(OWNER)?.id ?? 0;
   importer.authenticate(sessionId, 'digest:owner:hash', 'super:');
   const attach = { sessionId, secretHash: importedSecretHash(OWNER), identities: ['ip:10.0.0.9'], generation: 0 };
-  expect(importer.entry(EntryKind.sessionAttach, encodeSessionAttached(attach)).code).toBe(ErrorCode.OK);
+  expect(importer.entry(EntryKind.sessionAttach, encodeMessage('peer.SessionAttached', attach)).code).toBe(ErrorCode.OK);
   expect(importer.tree.session(sessionId)?.identities).toEqual(['ip:10.0.0.9']);
 });
 
@@ -126,7 +126,7 @@ test('imported quotas are enforced and count the imported znodes', () => {
 test("Grove's own znodes are neither replaced nor deleted", () => {
   const importer = new Importer();
   const before = importer.tree.currentValue('/zookeeper/config');
-  expect(importer.send([put('/zookeeper/config'), { type: 'deletedZnode', path: '/zookeeper/quota' }])).toBe('ok');
+  expect(importer.send([put('/zookeeper/config'), { deletedPath: '/zookeeper/quota' }])).toBe('ok');
   expect(importer.tree.currentValue('/zookeeper/config')).toEqual(before);
   expect([...importer.tree.imports.znodes()].map(({ path }) => path)).toEqual(['/', '/zookeeper', '/zookeeper/quota']);
 });
@@ -174,8 +174,8 @@ test.each<[string, ImportChange[], RegExp]>([
   ['an ephemeral with children', [session(), put('/a'), put('/a/b'), put('/a', { kind: 'ephemeral', owner: OWNER })], /has children/],
   ['a future zxid', [put('/a', { pzxid: 16 * 2 ** 32 })], /not below the cluster's zxid/],
   ['too much data', [put('/a', { data: new Uint8Array(1001) })], /larger than 1000 bytes/],
-  ['deleting a parent', [put('/a'), put('/a/b'), { type: 'deletedZnode', path: '/a' }], /cannot delete znode "\/a": it has children/],
-  ['closing an owner', [session(), put('/a', { kind: 'ephemeral', owner: OWNER }), { type: 'closedSession', id: OWNER }], /still owns/],
+  ['deleting a parent', [put('/a'), put('/a/b'), { deletedPath: '/a' }], /cannot delete znode "\/a": it has children/],
+  ['closing an owner', [session(), put('/a', { kind: 'ephemeral', owner: OWNER }), { closedSessionId: OWNER }], /still owns/],
   ['a changed timeout', [session(), session(OWNER, 1)], /session 0xfedcba9876543211 was imported with another timeout/],
 ])('%s is refused and leaves a consistent state', (_name, changes, message) => {
   const importer = new Importer();
@@ -215,7 +215,7 @@ test.each([1, 2, 3, 4, 5])('seed %i: random changes give the expected znodes, al
       const parent = pick([...expected.values()].filter(({ path, kind }) => kind !== 'ephemeral' && path.length < 5)).path;
       const path = `${parent === '/' ? '' : parent}/${below(6)}`;
       if (below(4) === 0 && !hasChildren(path)) {
-        expect(importer.send([{ type: 'deletedZnode', path }])).toBe('ok');
+        expect(importer.send([{ deletedPath: path }])).toBe('ok');
         expected.delete(path);
         continue;
       }
@@ -230,7 +230,7 @@ test.each([1, 2, 3, 4, 5])('seed %i: random changes give the expected znodes, al
         version: below(9) - 4,
         creations: below(9) - 4,
       });
-      expect(importer.send([{ type: 'znode', znode: next }])).toBe('ok');
+      expect(importer.send([{ znode: next }])).toBe('ok');
       expected.set(path, { ...next, acl: storedAcl(next.acl) });
     }
     expect(loadSnapshot(cursor, first).recomputeDigest()).toBe(cursor.digest);
@@ -243,7 +243,7 @@ test.each([1, 2, 3, 4, 5])('seed %i: random changes give the expected znodes, al
   // The order of the deletions shows that both replicas list each session's ephemeral znodes in the same order.
   const deletions = [importer, new TreeDriver(reloaded)].map((driver) => {
     const finish = { runId: 9, sequence: 1, sourceZxid: SOURCE_ZXID, changes: [], finish: true };
-    driver.entry(EntryKind.import, encodeImportBatch(finish));
+    driver.entry(EntryKind.import, encodeMessage('ImportStateRequest', finish));
     driver.expire(1, 2);
     return driver.changes();
   });

@@ -1,3 +1,4 @@
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { utf8Bytes } from '../memory/utf8';
@@ -10,7 +11,6 @@ import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
 
 const VERSION_ANY = -1;
 const TAG_RIGHTS = 0x08;
@@ -39,14 +39,14 @@ export class AccessOperations {
   /**
    * Executes setACL and returns an error code. On success, `commands.row` identifies the changed znode. setACL is not allowed in a multi.
    */
-  setAcl(buffer: Uint8Array, operation: Operation): number {
+  setAcl(buffer: Uint8Array, operation: OperationView): number {
     const { store, commands } = this;
     const { columns } = store;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       commands.reason = CauseMessage.INVALID_PATH;
       return ErrorCode.BADARGUMENTS;
     }
-    if (operation.aclField === 0) {
+    if (operation.aclCount === 0) {
       commands.reason = CauseMessage.EMPTY_ACL;
       return ErrorCode.INVALIDACL;
     }
@@ -81,7 +81,7 @@ export class AccessOperations {
   }
 
   /** Executes getACL. Writes the result to the encoder, or returns a nonzero error code. */
-  getAcl(buffer: Uint8Array, operation: Operation): number {
+  getAcl(buffer: Uint8Array, operation: OperationView): number {
     const { encoder, commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return ErrorCode.BADARGUMENTS;

@@ -1,19 +1,13 @@
-import { CauseMessage, decodeUtf8, ErrorCode } from '@grove/wire';
+import type { OperationView } from '@grove/wire';
+import { CauseMessage, decodeUtf8, ErrorCode, ByteReader, AclView, IdentityView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ADMIN } from '../policy/policy';
 import { isPolicyPath } from '../policy/policy-znode';
 import { ACL_BYTES_MAX, ACL_ENTRIES_MAX, ACL_ENTRY_HEAD_BYTES, writeAclEntry, type AclTable } from '../state/acl-table';
 import { ANYONE, IDENTITY_BYTES_MAX, parseAnyIdentity, authenticatedNames } from '../state/identity';
 import type { AccessCheck } from './access-check';
-import type { Operation } from './operation';
-import { OperationDecoder } from './operation-decoder';
 
 const ALL_PERMISSIONS = 31;
-const FIELD_RIGHTS = 1;
-const FIELD_IDENTITY = 2;
-const FIELD_NO_RIGHTS = 3;
-const FIELD_SCHEME = 1;
-const FIELD_ID = 2;
 
 /**
  * Parses the ACL of a create or setACL like ZooKeeper's fixupACL: duplicates are removed, `auth` expands to the caller's authenticated
@@ -22,7 +16,8 @@ const FIELD_ID = 2;
 export class AclRequest {
   /** The reason why the ACL is invalid. This text is part of the replicated response and must not change. */
   reason = '';
-  private readonly decoder = new OperationDecoder();
+  private readonly acl = new AclView();
+  private readonly identity = new IdentityView();
   private bytes = new Uint8Array(1024);
   private length = 0;
   private readonly seen = new Set<string>();
@@ -36,32 +31,28 @@ export class AclRequest {
   ) {}
 
   /** Parses the ACL and returns OK or INVALIDACL. If the result is OK, call `take` to store the ACL. A missing ACL means the open ACL. */
-  read(buffer: Uint8Array, operation: Operation): number {
-    this.open = operation.aclField === 0;
+  read(buffer: Uint8Array, operation: OperationView): number {
+    this.open = operation.aclCount === 0;
     if (this.open) {
       return ErrorCode.OK;
     }
     this.seen.clear();
     this.length = 0;
     this.reason = '';
-    const ranges: Uint8Array[] = [];
-    const decoder = this.decoder;
-    decoder.open(buffer, operation.messageStart, operation.messageEnd);
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === operation.aclField) {
-        ranges.push(decoder.takeBytes());
-        if (ranges.length > ACL_ENTRIES_MAX) {
-          return this.invalid(CauseMessage.ACL_TOO_LONG);
-        }
-      } else {
-        decoder.skip();
+    const entries: Uint8Array[] = [];
+    const reader = new ByteReader(buffer, operation.messageStart, operation.messageEnd);
+    while (reader.next()) {
+      if (reader.key === operation.aclKey) entries.push(reader.bytes());
+      else if (reader.key >>> 3 !== operation.aclKey >>> 3) reader.skip();
+      else {
+        // An entry of the wrong wire type counts as an empty one, and ends the list.
+        entries.push(new Uint8Array(0));
+        break;
       }
+      if (entries.length > ACL_ENTRIES_MAX) break;
     }
-    for (const range of ranges) {
-      if (!this.entry(range)) {
-        return ErrorCode.INVALIDACL;
-      }
-    }
+    if (entries.length > ACL_ENTRIES_MAX) return this.invalid(CauseMessage.ACL_TOO_LONG);
+    if (!entries.every((entry) => this.entry(entry))) return ErrorCode.INVALIDACL;
     if (this.seen.size > ACL_ENTRIES_MAX || this.length > ACL_BYTES_MAX) {
       return this.invalid(CauseMessage.ACL_TOO_LONG);
     }
@@ -70,7 +61,7 @@ export class AclRequest {
   }
 
   /** Returns true if the path and the parsed ACL together identify the znode as the access policy znode. */
-  marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<Operation, 'pathStart' | 'pathEnd'>): boolean {
+  marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<OperationView, 'pathStart' | 'pathEnd'>): boolean {
     return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${ALL_PERMISSIONS} ${ADMIN}`);
   }
 
@@ -86,43 +77,20 @@ export class AclRequest {
     return this.open ? 0 : this.acls.intern(this.bytes, this.length);
   }
 
-  private entry(range: Uint8Array): boolean {
-    const decoder = this.decoder;
-    let permissions = 0;
-    let noPermissions = false;
-    let identity: Uint8Array | null = null;
-    decoder.open(range, 0, range.length);
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === FIELD_RIGHTS) {
-        permissions = decoder.takeNumber();
-      } else if (field === FIELD_IDENTITY) {
-        identity = decoder.takeBytes();
-      } else if (field === FIELD_NO_RIGHTS) {
-        noPermissions = decoder.takeNumber() !== 0;
-      } else {
-        decoder.skip();
-      }
-    }
+  private entry(bytes: Uint8Array): boolean {
+    const reader = new ByteReader(bytes);
+    const { rights: permissions, noRights: noPermissions, identityStart, identityEnd } = this.acl.read(reader);
     const permissionsMin = noPermissions && this.state.featureLevel >= Feature.emptyRights ? 0 : 1;
-    if (decoder.malformed || permissions < permissionsMin || permissions > ALL_PERMISSIONS) {
+    if (reader.failed || permissions < permissionsMin || permissions > ALL_PERMISSIONS) {
       return this.refuse('ACL permissions must be a sum of 1 (read), 2 (write), 4 (create), 8 (delete) and 16 (admin)');
     }
-    if (identity === null) {
+    if (identityEnd === 0) {
       return this.refuse('an ACL entry has no identity');
     }
-    let scheme: string | null = '';
-    let id: string | null = '';
-    decoder.open(identity, 0, identity.length);
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === FIELD_SCHEME) {
-        scheme = decodeUtf8(decoder.takeBytes());
-      } else if (field === FIELD_ID) {
-        id = decodeUtf8(decoder.takeBytes());
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed || scheme === null || id === null || scheme.includes(':')) {
+    const { schemeStart, schemeEnd, idStart, idEnd } = this.identity.read(reader.reset(bytes, identityStart, identityEnd));
+    const scheme = decodeUtf8(bytes, schemeStart, schemeEnd);
+    const id = decodeUtf8(bytes, idStart, idEnd);
+    if (reader.failed || scheme === null || id === null || scheme.includes(':')) {
       return this.refuse('an identity is malformed');
     }
     if (scheme === 'auth') {

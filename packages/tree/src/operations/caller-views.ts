@@ -1,3 +1,4 @@
+import type { OperationReader } from '@grove/wire';
 import { ErrorCode, OperationField } from '@grove/wire';
 import { writeUtf8 } from '../memory/utf8';
 import { SubtreeFlag } from '../policy/grants';
@@ -7,7 +8,6 @@ import { Visibility, type EntryView, type PolicyView, type ReadCaller } from '..
 import { Permission, type AccessCheck } from './access-check';
 import { rightToRead } from './command-executor';
 import { isRead } from './operation';
-import type { OperationDecoder } from './operation-decoder';
 
 const NO_IDENTITIES: readonly string[] = [];
 
@@ -21,7 +21,7 @@ export class CallerViews {
   constructor(
     private readonly sessions: SessionTable,
     private readonly access: AccessCheck,
-    private readonly decoder: OperationDecoder,
+    private readonly decoder: OperationReader,
   ) {}
 
   get policy(): PolicyView | null {
@@ -59,7 +59,7 @@ export class CallerViews {
     const { decoder } = this;
     const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;
     if (grants === null || decoder.decode(buffer, operationStart, operationEnd) !== ErrorCode.OK) return false;
-    const parts = decoder.operation.field === OperationField.multi ? decoder.parts.slice(0, decoder.partCount) : [];
+    const parts = decoder.operation.field === OperationField.multi ? decoder.eachPart() : [];
     return parts.some(
       ({ field, pathStart, pathEnd }) => isRead(field) && (grants.at(buffer, pathStart, pathEnd) & rightToRead(field)) === 0,
     );

@@ -1,3 +1,4 @@
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, policyMistakes } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
@@ -14,7 +15,7 @@ import type { UndoLog } from '../state/undo-log';
 import type { ZnodeStore } from '../state/znode-store';
 import type { TreeOptions } from '../types';
 import { Permission, type AccessCheck } from './access-check';
-import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, type Operation } from './operation';
+import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD } from './operation';
 import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
 import { ZnodeDeletion } from './znode-deletion';
@@ -82,12 +83,12 @@ export class CommandExecutor {
    * Returns true if the create or setData stores null data. Below the feature level that supports null data, the operation stores empty
    * data instead.
    */
-  requestsNoData(operation: Operation): boolean {
+  requestsNoData(operation: OperationView): boolean {
     return operation.noData && this.state.featureLevel >= Feature.absentData;
   }
 
   /** Validates the data of a create or setData and returns an error code. */
-  validateData(operation: Operation): number {
+  validateData(operation: OperationView): number {
     const length = operation.dataEnd - operation.dataStart;
     if (length > 0 && this.requestsNoData(operation)) {
       return this.badArguments('the request contains data but also sets no_data');
@@ -107,7 +108,7 @@ export class CommandExecutor {
   /**
    * Executes one operation of a multi, or any standalone write other than multi and close. `session` is null if the caller has no session.
    */
-  execute(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+  execute(buffer: Uint8Array, operation: OperationView, session: Session | null): number {
     if (this.access.rules.steps > FILTER_STEPS_MAX) return this.badArguments(TOO_MANY_RULE_STEPS);
     return this.checkAclLimit(this.executeOne(buffer, operation, session));
   }
@@ -117,7 +118,7 @@ export class CommandExecutor {
     return code === ErrorCode.NOAUTH && this.access.isExhausted ? this.badArguments(CauseMessage.TOO_MANY_ACLS) : code;
   }
 
-  private executeOne(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+  private executeOne(buffer: Uint8Array, operation: OperationView, session: Session | null): number {
     switch (operation.field) {
       case OperationField.setData:
         return this.setData(buffer, operation);
@@ -190,7 +191,7 @@ export class CommandExecutor {
     }
   }
 
-  private setData(buffer: Uint8Array, operation: Operation, checksAcl = false): number {
+  private setData(buffer: Uint8Array, operation: OperationView, checksAcl = false): number {
     const { pathStart, pathEnd, dataStart, dataEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments(CauseMessage.INVALID_PATH);
@@ -235,7 +236,7 @@ export class CommandExecutor {
    * Executes a put as a create or a setData, and changes `operation.field` accordingly. The whole request is validated before that choice,
    * so that a validation error does not reveal whether the znode exists.
    */
-  private put(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+  private put(buffer: Uint8Array, operation: OperationView, session: Session | null): number {
     const { pathStart, pathEnd, expectedMzxid } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments(CauseMessage.INVALID_PATH);
@@ -256,7 +257,7 @@ export class CommandExecutor {
       return code === ErrorCode.NODEEXISTS ? this.badVersion('expected no znode, but the znode exists') : code;
     }
     operation.field = OperationField.setData;
-    const code = this.setData(buffer, operation, operation.aclField !== 0 && this.featureLevel >= Feature.putChecksAcl);
+    const code = this.setData(buffer, operation, operation.aclCount !== 0 && this.featureLevel >= Feature.putChecksAcl);
     return code === ErrorCode.NONODE ? this.badVersion(`expected mzxid ${expectedMzxid ?? 0}, but the znode does not exist`) : code;
   }
 
@@ -280,7 +281,7 @@ export class CommandExecutor {
   }
 
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
-  parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
+  parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: OperationView): Policy | string {
     if (this.undo !== null) return CauseMessage.POLICY_IN_MULTI;
     const policy = Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid, this.featureLevel);
     if (typeof policy === 'string') return policy;
@@ -330,7 +331,7 @@ export class CommandExecutor {
     this.row = row;
   }
 
-  private check(buffer: Uint8Array, operation: Operation): number {
+  private check(buffer: Uint8Array, operation: OperationView): number {
     const { pathStart, pathEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments(CauseMessage.INVALID_PATH);
@@ -353,7 +354,7 @@ export class CommandExecutor {
   }
 
   /** Compares the czxid and the aversion. Below the feature level, the fields are unknown to some replicas, so all must ignore them. */
-  isExpected({ expectedCzxid, expectedAversion }: Operation, row: number): boolean {
+  isExpected({ expectedCzxid, expectedAversion }: OperationView, row: number): boolean {
     if (this.state.featureLevel < Feature.restoreFields) return true;
     const { columns } = this.store;
     if (expectedCzxid !== null && expectedCzxid !== columns.getNumber(row, NumberField.czxid)) return false;
@@ -372,7 +373,7 @@ export class CommandExecutor {
     this.recordChange(ChangeNumber.sequenceAdvanced, row);
   }
 
-  private checkNotExists(buffer: Uint8Array, operation: Operation): number {
+  private checkNotExists(buffer: Uint8Array, operation: OperationView): number {
     const { pathStart, pathEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments(CauseMessage.INVALID_PATH);
@@ -389,12 +390,12 @@ export class CommandExecutor {
   }
 
   /** Validates and authorizes a getData, getChildren or exists within a multi or multiRead. */
-  readPart(buffer: Uint8Array, operation: Operation): number {
+  readPart(buffer: Uint8Array, operation: OperationView): number {
     if (this.access.rules.steps > FILTER_STEPS_MAX) return this.badArguments(TOO_MANY_RULE_STEPS);
     return this.checkAclLimit(this.checkRead(buffer, operation));
   }
 
-  private checkRead(buffer: Uint8Array, operation: Operation): number {
+  private checkRead(buffer: Uint8Array, operation: OperationView): number {
     const { pathStart, pathEnd } = operation;
     if (operation.watch || operation.pageSize !== 0 || operation.pageTokenEnd > operation.pageTokenStart) {
       return this.badArguments('a read inside a multi cannot set a watch or use pagination');

@@ -1,3 +1,4 @@
+import type { OperationReader } from '@grove/wire';
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { Session } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
@@ -8,7 +9,6 @@ import type { CommandExecutor } from './command-executor';
 import { MultiResults } from './multi-results';
 import { isRead } from './operation';
 import type { OperationAudit } from './operation-audit';
-import type { OperationDecoder } from './operation-decoder';
 
 /** Applies a multi atomically under one zxid (P3). */
 export class MultiExecutor {
@@ -31,7 +31,7 @@ export class MultiExecutor {
   execute(
     zxid: number,
     buffer: Uint8Array,
-    { parts, partCount }: OperationDecoder,
+    { parts, partCount }: OperationReader,
     session: Session | null,
     storedBytesMax: number,
   ): number {

@@ -1,8 +1,8 @@
+import type { OperationView } from '@grove/wire';
 import { ErrorCode, OperationField } from '@grove/wire';
 import { copyBytes } from '../memory/byte-arena';
 import { varintBytes, writeInt32, writeVarint } from '../memory/varint';
 import type { AnswerEncoder } from './answer-encoder';
-import type { Operation } from './operation';
 
 const INITIAL_BYTES = 16 * 1024;
 /** Maps each operation type to the field number of its result in MultiPartResult. */
@@ -46,7 +46,7 @@ export class MultiResults {
    * Adds the result of a successful write or check. `row` is the created or changed znode, and `deleted` is the number of znodes removed.
    * Overwrites the encoder's buffer.
    */
-  succeeded(part: Operation, row: number, deleted: number, encoder: AnswerEncoder): void {
+  succeeded(part: OperationView, row: number, deleted: number, encoder: AnswerEncoder): void {
     const field = MULTI_RESULT_FIELDS.get(part.field) ?? 0;
     encoder.length = 0;
     if (part.field === OperationField.create) {
@@ -60,12 +60,12 @@ export class MultiResults {
   }
 
   /** Adds the result of a read in a multi. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
-  read(part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  read(part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
   /** Adds the result of a read in a multiRead. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
-  multiRead(part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  multiRead(part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_READ_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
@@ -93,7 +93,7 @@ export class MultiResults {
     }
   }
 
-  private putRead(field: number, part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  private putRead(field: number, part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     const left = maxBytes - this.readBytes;
     encoder.length = 0;
     if (part.field === OperationField.getChildren) {

@@ -1,8 +1,9 @@
+import type { OperationView } from '@grove/wire';
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { TreeState } from '../state/tree-state';
 import type { AuditedOperation, Auditor } from '../types';
 import type { AccessCheck } from './access-check';
-import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, isRead, type Operation } from './operation';
+import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, isRead } from './operation';
 
 const NAMES: string[] = Array.from({ length: 64 }, () => 'unknown');
 for (const [name, field] of Object.entries({ ...OperationField, check: CHECK_FIELD, checkNotExists: CHECK_NOT_EXISTS_FIELD })) {
@@ -18,7 +19,7 @@ export class OperationAudit {
   /** True if the current entry is audited. */
   isEnabled = false;
   /** The paths produced by the current entry's sequential creates. */
-  private readonly createdPaths = new Map<Operation, Uint8Array>();
+  private readonly createdPaths = new Map<OperationView, Uint8Array>();
   private readonly report: AuditedOperation;
 
   constructor(
@@ -40,28 +41,28 @@ export class OperationAudit {
   }
 
   /** Records the path produced by a sequential create. */
-  recordCreatedPath(operation: Operation, row: number): void {
+  recordCreatedPath(operation: OperationView, row: number): void {
     if (this.isEnabled) this.createdPaths.set(operation, this.state.store.pathOf(row).slice());
   }
 
   /** Reports each write of a successful multi. For a failed multi, reports the operation that caused the failure. */
-  multi(buffer: Uint8Array, executed: readonly Operation[], code: number, sessionId: number): void {
-    const changes = (part: Operation): boolean => part.field >= OperationField.create && !isRead(part.field);
+  multi(buffer: Uint8Array, executed: readonly OperationView[], code: number, sessionId: number): void {
+    const changes = (part: OperationView): boolean => part.field >= OperationField.create && !isRead(part.field);
     for (const part of code === ErrorCode.OK ? executed.filter(changes) : executed.slice(-1)) this.write(buffer, part, code, sessionId);
   }
 
-  write(buffer: Uint8Array, operation: Operation, code: number, sessionId: number): void {
+  write(buffer: Uint8Array, operation: OperationView, code: number, sessionId: number): void {
     this.record(buffer, operation, code, sessionId, this.state.timeMs);
   }
 
-  failedRead(buffer: Uint8Array, operation: Operation, code: number, sessionId: number): void {
+  failedRead(buffer: Uint8Array, operation: OperationView, code: number, sessionId: number): void {
     // Internal reads by the replica itself have no caller address and are not audited.
     if (code === ErrorCode.NOAUTH && this.auditor !== null && this.access.principal.address !== '') {
       this.record(buffer, operation, code, sessionId, 0);
     }
   }
 
-  private record(buffer: Uint8Array, operation: Operation, code: number, sessionId: number, timeMs: number): void {
+  private record(buffer: Uint8Array, operation: OperationView, code: number, sessionId: number, timeMs: number): void {
     const { report } = this;
     const recordCreatedPath = operation.sequential && code === ErrorCode.OK ? this.createdPaths.get(operation) : undefined;
     if (recordCreatedPath !== undefined) this.createdPaths.delete(operation);

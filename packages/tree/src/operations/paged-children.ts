@@ -1,3 +1,4 @@
+import type { OperationView } from '@grove/wire';
 import { CHILDREN_TOKEN_VERSION } from '@grove/wire';
 import { RecordReader, RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
@@ -6,7 +7,6 @@ import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
-import type { Operation } from './operation';
 
 /**
  * Lists children in pages, optionally with their data and Stat.
@@ -49,7 +49,7 @@ export class PagedChildren {
   ) {}
 
   /** Encodes the response into `bytes`[0, `length`). Returns an error, or null on success. */
-  encode(buffer: Uint8Array, operation: Operation, parent: number, encoder: AnswerEncoder): PageError {
+  encode(buffer: Uint8Array, operation: OperationView, parent: number, encoder: AnswerEncoder): PageError {
     const { out, store } = this;
     const { columns } = store;
     const resumed = operation.pageTokenEnd > operation.pageTokenStart;
@@ -67,7 +67,8 @@ export class PagedChildren {
     let last = 0;
     const { rules } = this.access;
     let child = rules.firstVisible(token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent));
-    const tag = paged && operation.dataEnd > operation.dataStart ? buffer.subarray(operation.dataStart, operation.dataEnd) : null;
+    const tag =
+      paged && operation.skipTagEnd > operation.skipTagStart ? buffer.subarray(operation.skipTagStart, operation.skipTagEnd) : null;
     for (let skipped = 0; child !== 0 && count < countMax && skipped < PAGE_SEARCH_STEPS_MAX; child = rules.nextVisible(child)) {
       const before = out.length;
       this.rows += 1;
@@ -125,7 +126,7 @@ export class PagedChildren {
     return true;
   }
 
-  private putChild(operation: Operation, parent: number, child: number, encoder: AnswerEncoder): void {
+  private putChild(operation: OperationView, parent: number, child: number, encoder: AnswerEncoder): void {
     const { out } = this;
     const { columns, arena } = this.store;
     const parentLength = columns.get(parent, Field.pathLength);

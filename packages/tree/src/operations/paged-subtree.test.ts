@@ -1,6 +1,6 @@
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8 } from '@grove/wire';
-import type { AccessRule, Acl, GetSubtreeOperation, GetSubtreeResult } from '@grove/wire';
+import type { AccessRule, Acl, GetSubtreeRequest, GetSubtreeResponse } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';
@@ -11,7 +11,7 @@ const LIMITS = { maxDataBytes: 1 << 20, maxMultiParts: 100_000, historyMaxBytes:
 const ANN = { sessionId: 0, identities: ['x509:CN=ann'] };
 const NO_READ: Acl[] = [{ rights: 30, identity: { scheme: 'world', id: 'anyone' } }];
 const NO_BYTES = new Uint8Array(0);
-type Request = Partial<GetSubtreeOperation>;
+type Request = Partial<GetSubtreeRequest>;
 
 function treeOf(...paths: string[]): TreeDriver {
   const driver = new TreeDriver(new Tree(LIMITS));
@@ -19,14 +19,14 @@ function treeOf(...paths: string[]): TreeDriver {
   return driver;
 }
 
-function page(driver: TreeDriver, request: Request): GetSubtreeResult {
+function page(driver: TreeDriver, request: Request): GetSubtreeResponse {
   const { code, result } = driver.read({ type: 'getSubtree', path: '/r', ...request }, ANN);
   if (result?.type !== 'getSubtree') throw new Error(`getSubtree failed with code ${code}`);
   // The token is a view of a buffer that the next operation overwrites.
   return result.nextPageToken === undefined ? result : { ...result, nextPageToken: result.nextPageToken.slice() };
 }
 
-function pages(driver: TreeDriver, request: Request = {}): GetSubtreeResult[] {
+function pages(driver: TreeDriver, request: Request = {}): GetSubtreeResponse[] {
   const all = [page(driver, request)];
   for (let pageToken = all[0]?.nextPageToken; pageToken !== undefined; pageToken = all.at(-1)?.nextPageToken) {
     all.push(page(driver, { ...request, pageToken }));

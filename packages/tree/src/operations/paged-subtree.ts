@@ -1,3 +1,4 @@
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
@@ -9,7 +10,6 @@ import { PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tre
 import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
 import { readSubtreeToken, writeSubtreeToken } from './subtree-token';
 import { SubtreeWalk } from './subtree-walk';
 
@@ -41,7 +41,7 @@ export class PagedSubtree {
   ) {}
 
   /** Writes a GetSubtreeResponse to the encoder and returns OK, or returns an error code. */
-  read(buffer: Uint8Array, operation: Operation): number {
+  read(buffer: Uint8Array, operation: OperationView): number {
     const { access, commands, out } = this;
     const { store, appliedZxid } = this.state;
     const { pathStart, pathEnd, pageTokenStart, pageTokenEnd, pageSize, maxDepth } = operation;
@@ -84,7 +84,7 @@ export class PagedSubtree {
   }
 
   /** Appends znodes until the page is full. Returns false if the limit on evaluated ACL bytes left no room for any znode. */
-  private putNodes(walk: SubtreeWalk, { pageSize, withoutData, ephemeralOnly }: Operation): boolean {
+  private putNodes(walk: SubtreeWalk, { pageSize, withoutData, ephemeralOnly }: OperationView): boolean {
     const { access } = this;
     const countMax = pageSize === 0 ? PAGE_CHILDREN_MAX : Math.min(pageSize, PAGE_CHILDREN_MAX);
     const { columns } = this.state.store;

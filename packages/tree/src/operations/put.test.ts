@@ -1,10 +1,10 @@
 import { ErrorCode, MZXID_ABSENT, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8, errorName } from '@grove/wire';
-import type { AccessRule, Acl, PutOperation } from '@grove/wire';
+import type { AccessRule, Acl, PutRequest } from '@grove/wire';
 import { TreeDriver, loadSnapshot, type Applied } from '../testing/tree-driver';
 
 const ANN = { caller: ['x509:CN=ann'] };
 const world = (rights: number): Acl[] => [{ rights, identity: { scheme: 'world', id: 'anyone' } }];
-const put = (path: string, more: Partial<PutOperation> = {}): PutOperation => ({ type: 'put', path, data: encodeUtf8('new'), ...more });
+const put = (path: string, more: Partial<PutRequest> = {}): PutRequest => ({ type: 'put', path, data: encodeUtf8('new'), ...more });
 const failureOf = ({ code, answer }: Applied): string => `${errorName(code)}: ${answer?.message ?? ''}`;
 
 function atLevel(level: number): TreeDriver {
@@ -89,7 +89,7 @@ describe('what a caller can learn', () => {
     return { driver, mzxid };
   }
 
-  test.each<Partial<PutOperation>>([
+  test.each<Partial<PutRequest>>([
     {},
     { expectedMzxid: MZXID_ABSENT },
     { expectedMzxid: 3 },

@@ -1,4 +1,5 @@
-import { CauseMessage, ErrorCode, KEEP_LIMIT, OperationField, isWithin } from '@grove/wire';
+import type { OperationView } from '@grove/wire';
+import { CauseMessage, ErrorCode, KEEP_LIMIT, OperationField, isWithin, ByteReader, QuotaView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
@@ -20,8 +21,6 @@ import { LIST_BYTES_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
-import { OperationDecoder } from './operation-decoder';
 
 const TAG_QUOTAS = 0x0a;
 const TAG_PATH = 0x0a;
@@ -37,7 +36,6 @@ const LIMIT_FIELDS = ['countHard', 'countSoft', 'bytesHard', 'bytesSoft'] as con
  * ACL.
  */
 export class QuotaOperations {
-  private readonly decoder = new OperationDecoder();
   private readonly out = new RecordWriter(1024);
   private readonly part = new RecordWriter(256);
   private readonly limits = new RecordWriter(64);
@@ -54,7 +52,7 @@ export class QuotaOperations {
    * Executes setQuota, which is not allowed in a multi. Checks for these errors in order: an invalid path, invalid limits, NONODE, NOAUTH,
    * a nested quota, and conflicting znodes under /zookeeper/quota.
    */
-  set(buffer: Uint8Array, operation: Operation): number {
+  set(buffer: Uint8Array, operation: OperationView): number {
     const { commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return commands.badArguments(CauseMessage.INVALID_PATH);
@@ -98,7 +96,7 @@ export class QuotaOperations {
    * Executes removeQuota. Checks for these errors in order: an invalid path, NONODE (the path has no quota, regardless of whether a znode
    * exists at the path), NOAUTH, and a limits znode that has children.
    */
-  remove(buffer: Uint8Array, operation: Operation): number {
+  remove(buffer: Uint8Array, operation: OperationView): number {
     if (!this.commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return this.commands.badArguments(CauseMessage.INVALID_PATH);
     }
@@ -148,7 +146,7 @@ export class QuotaOperations {
    * Lists the quotas on the path, on its ancestors and on its descendants, sorted by path. Encodes the result, or returns a nonzero error
    * code.
    */
-  list(buffer: Uint8Array, operation: Operation): number {
+  list(buffer: Uint8Array, operation: OperationView): number {
     const { pathStart, pathEnd } = operation;
     if (pathEnd > pathStart && !this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return ErrorCode.BADARGUMENTS;
@@ -190,22 +188,16 @@ export class QuotaOperations {
   }
 
   /** Decodes the limits of a setQuota request. Returns null if they are missing or invalid. */
-  private readLimits(buffer: Uint8Array, operation: Operation, path: string): QuotaLimits | null {
-    const limits = [0, 0, 0, 0];
-    this.decoder.open(buffer, operation.dataStart, operation.dataEnd);
-    for (let field = this.decoder.next(); field !== 0; field = this.decoder.next()) {
-      if (field <= limits.length) {
-        limits[field - 1] = this.decoder.takeSigned();
-      } else {
-        this.decoder.skip();
-      }
-    }
+  private readLimits(buffer: Uint8Array, operation: OperationView, path: string): QuotaLimits | null {
+    const reader = new ByteReader(buffer, operation.quotaStart, operation.quotaEnd);
+    const quota = new QuotaView().read(reader);
+    const limits = LIMIT_FIELDS.map((name) => quota[name]);
     // A caller that may not set quotas must not learn from the error whether the path has one.
     const current = this.access.rules.allowsRow(QUOTA_ROW, Permission.create) ? this.quotas.get(path)?.limits : undefined;
     if (this.commands.featureLevel >= Feature.keptQuotaLimits)
       for (const [at, name] of LIMIT_FIELDS.entries()) if (limits[at] === KEEP_LIMIT) limits[at] = current?.[name] ?? -1;
     const [countHard = 0, countSoft = 0, bytesHard = 0, bytesSoft = 0] = limits;
-    const valid = !this.decoder.malformed && operation.dataEnd > operation.dataStart;
+    const valid = !reader.failed && operation.quotaEnd > operation.quotaStart;
     return valid && limits.every((limit) => limit >= -1) && limits.some((limit) => limit >= 0)
       ? { countHard, countSoft, bytesHard, bytesSoft }
       : null;

@@ -1,3 +1,4 @@
+import type { OperationReader, OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
 import { readUtf8 } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
@@ -9,9 +10,7 @@ import type { AccessOperations } from './access-operations';
 import type { AnswerEncoder } from './answer-encoder';
 import { rightToRead, type CommandExecutor } from './command-executor';
 import { CODE_PART_BYTES, MultiResults } from './multi-results';
-import type { Operation } from './operation';
 import type { OperationAudit } from './operation-audit';
-import type { OperationDecoder } from './operation-decoder';
 import { PagedChildren } from './paged-children';
 import { PagedSubtree } from './paged-subtree';
 import type { QuotaOperations } from './quota-operations';
@@ -36,7 +35,7 @@ export class Reader {
 
   constructor(
     private readonly state: TreeState,
-    private readonly decoder: OperationDecoder,
+    private readonly decoder: OperationReader,
     private readonly commands: CommandExecutor,
     private readonly encoder: AnswerEncoder,
     private readonly access: AccessCheck,
@@ -73,7 +72,7 @@ export class Reader {
   }
 
   /** Executes a read, writes its result to the encoder, and returns the error code. */
-  private executeRead(buffer: Uint8Array, operation: Operation, caller: ReadCaller): number {
+  private executeRead(buffer: Uint8Array, operation: OperationView, caller: ReadCaller): number {
     switch (operation.field) {
       case OperationField.exists:
       case OperationField.getData:
@@ -103,7 +102,7 @@ export class Reader {
     }
   }
 
-  private readZnode(buffer: Uint8Array, operation: Operation): number {
+  private readZnode(buffer: Uint8Array, operation: OperationView): number {
     const { encoder } = this;
     const { store } = this.state;
     const { field, pathStart, pathEnd } = operation;
@@ -132,7 +131,7 @@ export class Reader {
     }
   }
 
-  private children(buffer: Uint8Array, operation: Operation, row: number): number {
+  private children(buffer: Uint8Array, operation: OperationView, row: number): number {
     const { encoder, pages } = this;
     const { field, pageSize, pageTokenStart, pageTokenEnd, withData, withStat } = operation;
     if (pageSize === 0 && pageTokenStart === pageTokenEnd && !withData && !withStat) {
@@ -154,7 +153,7 @@ export class Reader {
     return ErrorCode.OK;
   }
 
-  private subtree(buffer: Uint8Array, operation: Operation): number {
+  private subtree(buffer: Uint8Array, operation: OperationView): number {
     const code = this.subtrees.read(buffer, operation);
     this.reason = this.subtrees.reason;
     this.rows = this.subtrees.rows;
@@ -162,7 +161,7 @@ export class Reader {
   }
 
   /** Lists the session's ephemeral znodes whose paths start with the prefix. As in ZooKeeper, this is a plain string prefix. */
-  private ephemerals(buffer: Uint8Array, operation: Operation, sessionId: number): number {
+  private ephemerals(buffer: Uint8Array, operation: OperationView, sessionId: number): number {
     if (sessionId === 0) {
       return this.badArguments('getEphemerals requires a session');
     }
@@ -240,7 +239,7 @@ export class Reader {
  * Returns the watch that a read sets, if any. As in ZooKeeper, `exists` sets a watch even if the znode is missing; other reads set a watch
  * only if the znode exists.
  */
-function watchOf(buffer: Uint8Array, operation: Operation, code: number): ReadOutcome['watch'] {
+function watchOf(buffer: Uint8Array, operation: OperationView, code: number): ReadOutcome['watch'] {
   const exists = operation.field === OperationField.exists;
   if (code !== ErrorCode.OK && !(exists && code === ErrorCode.NONODE)) {
     return null;

@@ -1,5 +1,5 @@
 import { encodeOperation, EntryKind, ErrorCode } from '@grove/wire';
-import type { Acl, GetChildrenOperation, MultiPart, Operation, ReadPart } from '@grove/wire';
+import type { Acl, GetChildrenRequest, MultiPart, Operation, ReadPart } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { Tree } from '../tree';
@@ -9,7 +9,7 @@ const OWNER = 'ip:10.0.0.1';
 const PRIVATE: readonly Acl[] = [{ rights: 31, identity: { scheme: 'ip', id: '10.0.0.1' } }];
 const LARGE = { ...TEST_LIMITS, maxDataBytes: 4 << 20 };
 
-const page = (path: string, more: Partial<GetChildrenOperation> = {}): GetChildrenOperation => ({
+const page = (path: string, more: Partial<GetChildrenRequest> = {}): GetChildrenRequest => ({
   type: 'getChildren',
   path,
   watch: false,
@@ -17,7 +17,7 @@ const page = (path: string, more: Partial<GetChildrenOperation> = {}): GetChildr
   ...more,
 });
 
-function pageOf(driver: TreeDriver, operation: GetChildrenOperation) {
+function pageOf(driver: TreeDriver, operation: GetChildrenRequest) {
   const { result } = driver.read(operation);
   if (result?.type !== 'getChildren') throw new Error('no page');
   // Copy the token, because the next read reuses its buffer.
@@ -25,7 +25,7 @@ function pageOf(driver: TreeDriver, operation: GetChildrenOperation) {
 }
 
 /** Returns the names on all remaining pages, calling `between` after each page. */
-function namesFrom(driver: TreeDriver, first: GetChildrenOperation, between: (page: number) => TreeDriver = () => driver): string[] {
+function namesFrom(driver: TreeDriver, first: GetChildrenRequest, between: (page: number) => TreeDriver = () => driver): string[] {
   const names: string[] = [];
   let reader = driver;
   let pageToken = new Uint8Array(0);
@@ -152,7 +152,7 @@ describe('pages of children', () => {
     expect(driver.read(page('/p', { watch: true, pageToken: nextPageToken }))).toMatchObject({ code: ErrorCode.BADARGUMENTS, watch: null });
   });
 
-  it.each<[string, GetChildrenOperation, number]>([
+  it.each<[string, GetChildrenRequest, number]>([
     ['the path first', page('p', { pageSize: -1 }), ErrorCode.BADARGUMENTS],
     ['existence', page('/none', { pageSize: -1 }), ErrorCode.NONODE],
     ['READ before the page', page('/hidden', { pageSize: -1 }), ErrorCode.NOAUTH],

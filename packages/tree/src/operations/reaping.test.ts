@@ -1,10 +1,10 @@
 import { EntryKind, ErrorCode } from '@grove/wire';
-import type { CreateOperation, NodeKind } from '@grove/wire';
+import type { CreateRequest, NodeKind } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { loadSnapshot, TreeDriver } from '../testing/tree-driver';
 import { TTL_MS_MAX, UNUSED_CONTAINER_MS_MAX } from '../tree-limits';
 
-const create = (path: string, kind: NodeKind, more: Partial<CreateOperation> = {}): CreateOperation => ({
+const create = (path: string, kind: NodeKind, more: Partial<CreateRequest> = {}): CreateRequest => ({
   type: 'create',
   path,
   data: new Uint8Array(0),
@@ -25,7 +25,7 @@ function due(driver: TreeDriver): string[] {
 describe('znode kinds', () => {
   // A create checks the znode kind and TTL first, then the session, then the path. To verify this order, each case fails its own check and
   // all later checks.
-  it.each<[string, CreateOperation, string]>([
+  it.each<[string, CreateRequest, string]>([
     ['a TTL znode without a TTL', create('bad', 'ttl'), 'the TTL must be from 1 to 1099511627775 ms'],
     ['a TTL of 0', create('bad', 'ttl', { ttlMs: 0 }), 'the TTL must be from 1 to 1099511627775 ms'],
     ['a negative TTL', create('bad', 'ttl', { ttlMs: -1 }), 'the TTL must be from 1 to 1099511627775 ms'],

@@ -1,8 +1,8 @@
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode } from '@grove/wire';
 import type { ZnodeStore } from '../state/znode-store';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
 
 /** Executes advanceSequence and returns an error code. On success, `commands.row` identifies the znode. */
 export function advanceSequence(
@@ -10,7 +10,7 @@ export function advanceSequence(
   access: AccessCheck,
   commands: CommandExecutor,
   buffer: Uint8Array,
-  { pathStart, pathEnd, nextSequence }: Operation,
+  { pathStart, pathEnd, nextSequence }: OperationView,
 ): number {
   if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return commands.badArguments(CauseMessage.INVALID_PATH);
   if (nextSequence < 0) return commands.badArguments('the next sequence number must not be negative');

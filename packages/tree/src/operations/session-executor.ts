@@ -1,4 +1,5 @@
-import { decodeUtf8, ErrorCode, isMigrating } from '@grove/wire';
+import { decodeMessage } from '@grove/wire';
+import { ErrorCode, isMigrating } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
 import { LOGIN_LENGTH_MAX, isLogin, withoutReplacedToken } from '../state/login';
@@ -7,9 +8,7 @@ import { SECRET_HASH_BYTES, type Session, type SessionSaver } from '../state/ses
 import type { TreeState } from '../state/tree-state';
 import type { EntryView, SessionChange } from '../types';
 import type { CommandExecutor } from './command-executor';
-import type { OperationDecoder } from './operation-decoder';
 
-const INT32_MAX = 0x7fffffff;
 const NO_CHANGES: readonly SessionChange[] = [];
 
 const NO_IDENTITIES: readonly string[] = [];
@@ -20,11 +19,9 @@ export class SessionExecutor {
   private changes: SessionChange[] = [];
   /** Consecutive sessions with equal identities share this array, because principals are cached by array. */
   private lastTaken = NO_IDENTITIES;
-  private readonly identities: string[] = [];
 
   constructor(
     private readonly state: TreeState,
-    private readonly decoder: OperationDecoder,
     private readonly commands: CommandExecutor,
   ) {}
 
@@ -39,26 +36,10 @@ export class SessionExecutor {
 
   /** Applies SessionOpened. The session ID is the entry's zxid. */
   open(zxid: number, entry: EntryView): number {
-    const decoder = this.decoder;
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    this.identities.length = 0;
-    let timeoutMs = 0;
-    let secretHash: Uint8Array | null = null;
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        timeoutMs = decoder.takeNumber();
-      } else if (field === 2) {
-        secretHash = decoder.takeBytes();
-      } else if (field === 3) {
-        this.takeIdentity();
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed || timeoutMs < 1 || timeoutMs > INT32_MAX || secretHash?.length !== SECRET_HASH_BYTES) {
-      return ErrorCode.MARSHALLINGERROR;
-    }
-    this.add(zxid, timeoutMs, secretHash).setIdentities(this.takenIdentities(0), NO_IDENTITIES, this.state.hasher);
+    const payload = decodeMessage('peer.SessionOpened', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (payload === null || payload.timeoutMs < 1 || payload.secretHash.length !== SECRET_HASH_BYTES) return ErrorCode.MARSHALLINGERROR;
+    const identities = this.keptOf(payload.identities, 0);
+    this.add(zxid, payload.timeoutMs, payload.secretHash).setIdentities(identities, NO_IDENTITIES, this.state.hasher);
     return ErrorCode.OK;
   }
 
@@ -78,31 +59,9 @@ export class SessionExecutor {
    * the session to a connection that no longer exists.
    */
   attach(entry: EntryView): number {
-    const decoder = this.decoder;
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    this.identities.length = 0;
-    let sessionId = 0;
-    let secretHash: Uint8Array | null = null;
-    let superuser: string | null = null;
-    let generation = 0;
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        sessionId = decoder.takeNumber();
-      } else if (field === 2) {
-        secretHash = decoder.takeBytes();
-      } else if (field === 3) {
-        this.takeIdentity();
-      } else if (field === 4) {
-        superuser = decodeUtf8(decoder.takeBytes());
-      } else if (field === 5) {
-        generation = decoder.takeNumber();
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed || secretHash === null) {
-      return ErrorCode.MARSHALLINGERROR;
-    }
+    const payload = decodeMessage('peer.SessionAttached', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (payload === null || payload.secretHash.length === 0) return ErrorCode.MARSHALLINGERROR;
+    const { sessionId, secretHash, identities, superuser, generation } = payload;
     const { sessions } = this.state;
     const session = sessions.get(sessionId);
     if (session === undefined || !sessions.secretMatches(session, secretHash)) {
@@ -114,10 +73,9 @@ export class SessionExecutor {
     this.saver?.beforeSessionChange(session);
     session.generation += 1;
     // Anyone can derive an imported session's password, so its identities end with the connection, as they do in ZooKeeper.
-    const kept =
-      session.zookeeperId === null ? withoutReplacedToken(session.addedIdentities, this.identities) : this.closingMarkerOf(session);
+    const kept = session.zookeeperId === null ? withoutReplacedToken(session.addedIdentities, identities) : this.closingMarkerOf(session);
     const added = superuser === null ? kept : withSuperuser(kept, superuser);
-    session.setIdentities(this.takenIdentities(added.length), added, this.state.hasher);
+    session.setIdentities(this.keptOf(identities, added.length), added, this.state.hasher);
     sessions.changed(session);
     this.changes.push({ type: 'attached', sessionId, generation: session.generation });
     return ErrorCode.OK;
@@ -132,19 +90,9 @@ export class SessionExecutor {
    * ZooKeeper ties them to the connection. Returns BADARGUMENTS and adds no identities if their total number would exceed IDENTITIES_MAX.
    */
   authenticate(entry: EntryView): number {
-    const decoder = this.decoder;
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    this.identities.length = 0;
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        this.takeIdentity();
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed) {
-      return ErrorCode.MARSHALLINGERROR;
-    }
+    const payload = decodeMessage('peer.SessionAuthenticated', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (payload === null) return ErrorCode.MARSHALLINGERROR;
+    const { identities } = payload;
     const session = this.state.sessions.get(entry.sessionId);
     if (session === undefined) {
       return ErrorCode.SESSIONEXPIRED;
@@ -152,31 +100,23 @@ export class SessionExecutor {
     if (entry.generation !== 0 && entry.generation < session.generation) {
       return ErrorCode.SESSIONMOVED;
     }
-    const added = [...new Set([...withoutReplacedToken(session.addedIdentities, this.identities), ...this.identities])];
+    const added = [...new Set([...withoutReplacedToken(session.addedIdentities, identities), ...identities])];
     if (added.length + session.connectionIdentities.length > IDENTITIES_MAX || added.some(isTooLong)) {
       return ErrorCode.BADARGUMENTS;
     }
     this.saver?.beforeSessionChange(session);
-    session.setIdentities(withoutReplacedToken(session.connectionIdentities, this.identities), added, this.state.hasher);
+    session.setIdentities(withoutReplacedToken(session.connectionIdentities, identities), added, this.state.hasher);
     this.state.sessions.changed(session);
     this.changes.push({ type: 'authenticated', sessionId: entry.sessionId });
     return ErrorCode.OK;
   }
 
-  private takeIdentity(): void {
-    const identity = decodeUtf8(this.decoder.takeBytes());
-    // Ignore identities that are not valid UTF-8.
-    if (identity !== null) {
-      this.identities.push(identity);
-    }
-  }
-
   /**
-   * Returns the distinct identities that were just decoded, without those that are too long. The list is truncated so that its length plus
+   * Returns the distinct identities, without those that are too long. The list is truncated so that its length plus
    * `others` (the number of the session's other identities) does not exceed IDENTITIES_MAX.
    */
-  private takenIdentities(others: number): readonly string[] {
-    const taken = [...new Set(this.identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
+  private keptOf(identities: readonly string[], others: number): readonly string[] {
+    const taken = [...new Set(identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
     const last = this.lastTaken;
     if (taken.length !== last.length || taken.some((identity, at) => identity !== last[at])) this.lastTaken = taken;
     return taken.length === 0 ? NO_IDENTITIES : this.lastTaken;
@@ -187,22 +127,9 @@ export class SessionExecutor {
    * them, because their clients were told that the session is still alive.
    */
   expire(entry: EntryView): number {
-    const decoder = this.decoder;
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    const ids: number[] = [];
-    const generations: number[] = [];
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        decoder.takeNumbers(ids);
-      } else if (field === 2) {
-        decoder.takeNumbers(generations);
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed || generations.length !== ids.length) {
-      return ErrorCode.MARSHALLINGERROR;
-    }
+    const payload = decodeMessage('peer.SessionsExpired', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (payload === null || payload.generations.length !== payload.sessionIds.length) return ErrorCode.MARSHALLINGERROR;
+    const { sessionIds: ids, generations } = payload;
     for (const [n, id] of ids.entries()) {
       const session = this.state.sessions.get(id);
       if (session !== undefined && session.generation === generations[n] && !this.belongsToZooKeeper(session)) {

@@ -1,6 +1,5 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, OperationReader } from '@grove/wire';
 import { RecordReader, type RecordWriter } from '../memory/record-codec';
-import { OperationDecoder } from './operation-decoder';
 
 /** The page token of getSubtree. It holds only replicated values, so it is valid on every replica. Its content is untrusted input. */
 
@@ -65,7 +64,7 @@ export function readSubtreeToken(bytes: Uint8Array): SubtreeToken | null {
  * page and for a malformed operation.
  */
 export function zxidOfPreviousPage(buffer: Uint8Array, start: number, end: number): number {
-  const decoder = new OperationDecoder();
+  const decoder = new OperationReader();
   if (decoder.decode(buffer, start, end) !== ErrorCode.OK) return 0;
   const { pageTokenStart, pageTokenEnd } = decoder.operation;
   return pageTokenStart === pageTokenEnd ? 0 : (readSubtreeToken(buffer.subarray(pageTokenStart, pageTokenEnd))?.previousZxid ?? 0);

@@ -1,12 +1,12 @@
 import { EntryKind, ErrorCode } from '@grove/wire';
-import type { Acl, CreateOperation, MultiPart, Operation } from '@grove/wire';
+import type { Acl, CreateRequest, MultiPart, Operation } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { ZnodeStore } from '../state/znode-store';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { Tree } from '../tree';
 import { CREATED_PARENTS_MAX, SUBTREE_DELETIONS_MAX } from '../tree-limits';
 
-const create = (path: string, more: Partial<CreateOperation> = {}): CreateOperation => ({
+const create = (path: string, more: Partial<CreateRequest> = {}): CreateRequest => ({
   type: 'create',
   path,
   data: new Uint8Array(0),
@@ -71,7 +71,7 @@ describe('create with parents', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it.each<[string, CreateOperation, number]>([
+  it.each<[string, CreateRequest, number]>([
     ['the path comes first', create('/x//y', { parents: true }), ErrorCode.BADARGUMENTS],
     ['without the flag a missing parent is NONODE', create('/x/y'), ErrorCode.NONODE],
     ['CREATE on the lowest existing ancestor', create('/locked/x/y', { parents: true }), ErrorCode.NOAUTH],

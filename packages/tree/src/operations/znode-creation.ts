@@ -1,3 +1,4 @@
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode, POLICY_PATH } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
@@ -16,7 +17,6 @@ import { CREATED_PARENTS_MAX, TTL_MS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
 
 /** These bytes become replicated state, so they must never change. */
 const CLOSED_POLICY = '{"anonymous":false,"users":[],"roles":[{"name":"admin","members":[]}],"rules":[]}';
@@ -47,7 +47,7 @@ export class ZnodeCreation {
     this.aclRequest = new AclRequest(store.acls, access, commands);
   }
 
-  create(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+  create(buffer: Uint8Array, operation: OperationView, session: Session | null): number {
     const { commands } = this;
     const { columns, index } = this.store;
     const { scan } = commands;
@@ -131,7 +131,7 @@ export class ZnodeCreation {
 
     const isForRecipe = operation.forRecipe && commands.featureLevel >= Feature.recipeZnodes;
     const isImplicit = isForRecipe && operation.kind === RowKind.container;
-    const acl = isForRecipe && operation.aclField === 0 ? this.inheritAcl(parent) : this.aclRequest.take();
+    const acl = isForRecipe && operation.aclCount === 0 ? this.inheritAcl(parent) : this.aclRequest.take();
     if (this.missing > 0) {
       parent = this.createParents(parent, buffer, operation.pathStart, parentEnd, acl, isImplicit);
     }
@@ -174,7 +174,7 @@ export class ZnodeCreation {
   }
 
   /** Parses the operation's ACL. If the ACL is invalid, sets the error message and returns false. */
-  readAcl(buffer: Uint8Array, operation: Operation): boolean {
+  readAcl(buffer: Uint8Array, operation: OperationView): boolean {
     if (this.aclRequest.read(buffer, operation) === ErrorCode.OK) {
       return true;
     }
@@ -188,7 +188,7 @@ export class ZnodeCreation {
   }
 
   /** Parses the initial access policy, or returns an ErrorCode. The policy names superusers, so only a superuser may create it. */
-  private firstPolicy(buffer: Uint8Array, operation: Operation): Policy | number {
+  private firstPolicy(buffer: Uint8Array, operation: OperationView): Policy | number {
     if (!this.access.principal.isSuperuser) {
       return ErrorCode.NOAUTH;
     }
@@ -348,7 +348,7 @@ export class ZnodeCreation {
  * Returns an error message, or '' if the znode kind, sequential flag and TTL are a valid combination. The rules follow ZooKeeper's
  * CreateMode and EphemeralType.validateTTL.
  */
-function validateKind(operation: Operation): string {
+function validateKind(operation: OperationView): string {
   const { kind, ttlMs } = operation;
   if (kind < 0 || kind > RowKind.ttl) {
     return 'unknown kind of znode';

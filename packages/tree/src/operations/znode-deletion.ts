@@ -1,4 +1,5 @@
 import { isLockName } from '@grove/lock-rules';
+import type { OperationView } from '@grove/wire';
 import { CauseMessage, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { readUtf8 } from '../memory/utf8';
@@ -10,7 +11,6 @@ import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
-import type { Operation } from './operation';
 
 const SLASH = 0x2f;
 
@@ -32,7 +32,7 @@ export class ZnodeDeletion {
     this.deletedBySubtrees = 0;
   }
 
-  delete(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+  delete(buffer: Uint8Array, operation: OperationView, session: Session | null): number {
     const { commands } = this;
     const { columns, index } = this.store;
     const { pathStart, pathEnd } = operation;
@@ -88,7 +88,7 @@ export class ZnodeDeletion {
   }
 
   /** Checks that the caller may delete the path, and then that it exists. `row` is 0 if it does not. */
-  private checkAccess(buffer: Uint8Array, { pathStart, pathEnd, subtree }: Operation, row: number): number {
+  private checkAccess(buffer: Uint8Array, { pathStart, pathEnd, subtree }: OperationView, row: number): number {
     // Deny the delete if the policy hides or protects a descendant. Otherwise NOTEMPTY or the deletion count would reveal that descendant.
     const needed = subtree ? Permission.delete | Permission.read : Permission.delete;
     if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
@@ -136,7 +136,7 @@ export class ZnodeDeletion {
    * Checks the size of a subtree, the DELETE permission on each znode that has children, and then the locks (P12). A lock node is protected
    * even as the root, because clients delete a large subtree child by child.
    */
-  private checkSubtree(root: number, { breakLocks }: Operation, session: Session | null): number {
+  private checkSubtree(root: number, { breakLocks }: OperationView, session: Session | null): number {
     const { commands } = this;
     const { columns } = this.store;
     const count = columns.get(root, Field.descendants) + 1;

@@ -1,23 +1,15 @@
+import { decodeMessage } from '@grove/wire';
 import { ErrorCode, isMigrating } from '@grove/wire';
-import { readUtf8 } from '../memory/utf8';
+import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
 import type { EntryView, ReapableZnode } from '../types';
 import type { CommandExecutor } from './command-executor';
-import type { OperationDecoder } from './operation-decoder';
-
-interface ReapCandidate {
-  readonly pathStart: number;
-  readonly pathEnd: number;
-  readonly czxid: number;
-  readonly mzxid: number;
-}
 
 /** Lists expired container and TTL znodes for the leader, and applies the entry that deletes them. */
 export class ZnodeReaper {
   constructor(
     private readonly state: TreeState,
-    private readonly decoder: OperationDecoder,
     private readonly commands: CommandExecutor,
   ) {}
 
@@ -42,8 +34,8 @@ export class ZnodeReaper {
    * Znodes that were recreated, modified or given children are skipped.
    */
   apply(entry: EntryView): number {
-    const candidates = this.decode(entry);
-    if (candidates === null) {
+    const reaped = decodeMessage('peer.ZnodesReaped', entry.buffer, entry.operationStart, entry.operationEnd);
+    if (reaped === null) {
       return ErrorCode.MARSHALLINGERROR;
     }
     if (isMigrating(this.state.imports.phase)) {
@@ -51,10 +43,9 @@ export class ZnodeReaper {
     }
     const { commands } = this;
     const { columns, index, reapable } = this.state.store;
-    for (const { pathStart, pathEnd, czxid, mzxid } of candidates) {
-      const row = commands.isValidPath(entry.buffer, pathStart, pathEnd, false)
-        ? index.find(entry.buffer, pathStart, pathEnd, commands.scan.hash)
-        : 0;
+    for (const { path, czxid, mzxid } of reaped.znodes) {
+      const bytes = utf8Bytes(path);
+      const row = commands.isValidPath(bytes, 0, bytes.length, false) ? index.find(bytes, 0, bytes.length, commands.scan.hash) : 0;
       if (
         row !== 0 &&
         columns.getNumber(row, NumberField.czxid) === czxid &&
@@ -66,47 +57,5 @@ export class ZnodeReaper {
     }
     commands.endRemovals();
     return ErrorCode.OK;
-  }
-
-  /** Decodes the log entry. Returns null if the entry is malformed, in which case no part of it is applied. */
-  private decode(entry: EntryView): ReapCandidate[] | null {
-    const { decoder } = this;
-    const messages: Uint8Array[] = [];
-    decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
-    for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-      if (field === 1) {
-        messages.push(decoder.takeBytes());
-      } else {
-        decoder.skip();
-      }
-    }
-    if (decoder.malformed) {
-      return null;
-    }
-    const candidates: ReapCandidate[] = [];
-    for (const message of messages) {
-      let path = message.subarray(0, 0);
-      let czxid = 0;
-      let mzxid = 0;
-      const start = message.byteOffset - entry.buffer.byteOffset;
-      decoder.open(entry.buffer, start, start + message.length);
-      for (let field = decoder.next(); field !== 0; field = decoder.next()) {
-        if (field === 1) {
-          path = decoder.takeBytes();
-        } else if (field === 2) {
-          czxid = decoder.takeNumber();
-        } else if (field === 3) {
-          mzxid = decoder.takeNumber();
-        } else {
-          decoder.skip();
-        }
-      }
-      if (decoder.malformed) {
-        return null;
-      }
-      const pathStart = path.byteOffset - entry.buffer.byteOffset;
-      candidates.push({ pathStart, pathEnd: pathStart + path.length, czxid, mzxid });
-    }
-    return candidates;
   }
 }

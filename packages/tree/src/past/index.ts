@@ -3,8 +3,6 @@ export { ByteArena } from '../memory/byte-arena';
 export { PathScan } from '../memory/path-scan';
 export { readUtf8, utf8Bytes } from '../memory/utf8';
 export { nextVersion } from '../operations/command-executor';
-export type { Operation as DecodedOperation } from '../operations/operation';
-export { OperationDecoder } from '../operations/operation-decoder';
 export { ChangeNumber } from '../state/change-history';
 export { quotaZnodeOf } from '../state/quota-znodes';
 export { PastAccess } from './past-access';

@@ -1,7 +1,6 @@
-import { Right, type Acl } from '@grove/wire';
+import { Right, type Acl, OperationReader } from '@grove/wire';
 import { AccessCheck } from '../operations/access-check';
 import { CallerViews } from '../operations/caller-views';
-import { OperationDecoder } from '../operations/operation-decoder';
 import { VISIBLE } from '../policy/grants';
 import { Policy } from '../policy/policy';
 import type { AclTable } from '../state/acl-table';
@@ -35,7 +34,7 @@ export class PastAccess {
     this.check = new AccessCheck(store);
     this.check.policyZnode.set(0, policy);
     this.check.begin(NO_IDENTITIES, identities);
-    this.views = new CallerViews(sessions, this.check, new OperationDecoder());
+    this.views = new CallerViews(sessions, this.check, new OperationReader());
   }
 
   get isSuperuser(): boolean {

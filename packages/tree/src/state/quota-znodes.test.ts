@@ -1,6 +1,6 @@
 import { SeededRandom, startCpuTimer } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
-import type { CreateOperation, MultiPart, Operation, Quota } from '@grove/wire';
+import type { CreateRequest, MultiPart, Operation, Quota } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { ReferenceTree } from '../testing/reference-tree';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
@@ -10,7 +10,7 @@ const NONE: Quota = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1
 const LIMITS = '/zookeeper/quota/a/zookeeper_limits';
 const STATS = '/zookeeper/quota/a/zookeeper_stats';
 
-const create = (path: string, data = '', more: Partial<CreateOperation> = {}): CreateOperation => ({
+const create = (path: string, data = '', more: Partial<CreateRequest> = {}): CreateRequest => ({
   type: 'create',
   path,
   data: utf8Bytes(data),
@@ -18,7 +18,7 @@ const create = (path: string, data = '', more: Partial<CreateOperation> = {}): C
   sequential: false,
   ...more,
 });
-const withParents = (path: string, data = ''): CreateOperation => create(path, data, { parents: true });
+const withParents = (path: string, data = ''): CreateRequest => create(path, data, { parents: true });
 const setData = (path: string, data: string, version: number | null = null) =>
   ({ type: 'setData', path, data: utf8Bytes(data), version }) as const;
 const remove = (path: string, subtree = false) => ({ type: 'delete', path, version: null, subtree }) as const;

@@ -1,7 +1,7 @@
 import { isLockName } from '@grove/lock-rules';
 import { ErrorCode, MZXID_ABSENT, END_OF_ZXID, encodeCursor } from '@grove/wire';
-import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
-import type { DeleteOperation, GetSubtreeOperation, PutOperation, ReadPartSuccess, SubtreeNode } from '@grove/wire';
+import type { CreateRequest, MultiPart, MultiPartResult, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
+import type { DeleteRequest, GetSubtreeRequest, PutRequest, ReadPartSuccess, SubtreeNode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
 import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from '../state/request-ids';
@@ -314,7 +314,7 @@ export class ReferenceTree {
   }
 
   /** Returns the whole subtree as one page. */
-  private subtree({ path, maxDepth = 0, withoutData = false }: GetSubtreeOperation): ReferenceAnswer {
+  private subtree({ path, maxDepth = 0, withoutData = false }: GetSubtreeRequest): ReferenceAnswer {
     const code = maxDepth < 0 ? ErrorCode.BADARGUMENTS : this.mayReadAt(path);
     if (code !== 0 && code !== ErrorCode.NONODE) return this.refuse(code);
     const nodesOf = (at: string, levels: number): SubtreeNode[] => {
@@ -470,10 +470,7 @@ export class ReferenceTree {
     }
   }
 
-  private put(
-    { path, data, acl = [], parents = false, expectedMzxid, forRecipe = false }: PutOperation,
-    sessionId: number,
-  ): ReferenceAnswer {
+  private put({ path, data, acl = [], parents = false, expectedMzxid, forRecipe = false }: PutRequest, sessionId: number): ReferenceAnswer {
     if (this.featureLevel < Feature.put) return this.refuse(ErrorCode.UNIMPLEMENTED);
     if (!isValid(path) || (expectedMzxid ?? 0) < MZXID_ABSENT) return this.refuse(ErrorCode.BADARGUMENTS);
     if (data.length > this.maxDataBytes) return this.refuse(ErrorCode.DATATOOLARGE);
@@ -798,10 +795,7 @@ export class ReferenceTree {
     return { missing, ancestor };
   }
 
-  private delete(
-    { path, version, subtree = false, breakLocks = false, expectedMzxid }: DeleteOperation,
-    sessionId: number,
-  ): MultiPartResult {
+  private delete({ path, version, subtree = false, breakLocks = false, expectedMzxid }: DeleteRequest, sessionId: number): MultiPartResult {
     const failed = (code: number): MultiPartResult => ({ code, result: null });
     const mzxid = this.featureLevel >= Feature.expectedMzxid ? expectedMzxid : undefined;
     if (RESERVED.includes(path) || (mzxid ?? 0) < 0) return failed(ErrorCode.BADARGUMENTS);
@@ -829,7 +823,7 @@ export class ReferenceTree {
     return { code: 0, result: { type: 'delete', deleted: this.removeAll(path) } };
   }
 
-  private create(part: CreateOperation, sessionId: number): MultiPartResult {
+  private create(part: CreateRequest, sessionId: number): MultiPartResult {
     const failed = (code: number): MultiPartResult => ({ code, result: null });
     const ttlMs = part.ttlMs ?? 0;
     const timeFits = part.kind === 'ttl' ? ttlMs > 0 && ttlMs < 2 ** 40 : ttlMs === 0;

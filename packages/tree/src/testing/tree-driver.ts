@@ -1,16 +1,4 @@
-import {
-  ByteReader,
-  decodeResult,
-  encodeOperation,
-  encodeSessionAttached,
-  encodeSessionAuthenticated,
-  encodeSessionOpened,
-  encodeSessionsExpired,
-  encodeZnodesReaped,
-  EntryKind,
-  operationTypeOf,
-} from '@grove/wire';
-import { encodeFeatureLevelRaised } from '@grove/wire/dist/testing/codecs';
+import { ByteReader, decodeResult, encodeOperation, EntryKind, operationTypeOf, encodeMessage } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import { SnapshotLoader } from '../snapshot-loader';
 import { Tree } from '../tree';
@@ -141,7 +129,10 @@ export class TreeDriver {
 
   /** Opens a session and returns its ID. */
   open(secret = 1, timeoutMs = 10_000, identities: readonly string[] = []): number {
-    return this.entry(EntryKind.sessionOpen, encodeSessionOpened({ timeoutMs, secretHash: secretHashOf(secret), identities })).zxid;
+    return this.entry(
+      EntryKind.sessionOpen,
+      encodeMessage('peer.SessionOpened', { timeoutMs, secretHash: secretHashOf(secret), identities }),
+    ).zxid;
   }
 
   attach(sessionId: number, secret = 1, identities: readonly string[] = [], superuser?: string, generation = 0): Applied {
@@ -152,11 +143,11 @@ export class TreeDriver {
       generation,
       ...(superuser === undefined ? {} : { superuser }),
     };
-    return this.entry(EntryKind.sessionAttach, encodeSessionAttached(payload));
+    return this.entry(EntryKind.sessionAttach, encodeMessage('peer.SessionAttached', payload));
   }
 
   authenticate(sessionId: number, ...identities: string[]): Applied {
-    return this.entry(EntryKind.sessionAuth, encodeSessionAuthenticated({ identities }), { sessionId });
+    return this.entry(EntryKind.sessionAuth, encodeMessage('peer.SessionAuthenticated', { identities }), { sessionId });
   }
 
   expire(...sessionIds: number[]): Applied {
@@ -168,11 +159,11 @@ export class TreeDriver {
 
   /** Expires sessions as if the leader had decided to expire them when they had the given generations. */
   expireAsOf(sessionIds: readonly number[], generations: readonly number[]): Applied {
-    return this.entry(EntryKind.sessionExpire, encodeSessionsExpired({ sessionIds, generations }));
+    return this.entry(EntryKind.sessionExpire, encodeMessage('peer.SessionsExpired', { sessionIds, generations }));
   }
 
   reap(seen: readonly ReapableZnode[]): Applied {
-    return this.entry(EntryKind.reap, encodeZnodesReaped(seen));
+    return this.entry(EntryKind.reap, encodeMessage('peer.ZnodesReaped', { znodes: seen }));
   }
 
   /** Runs a complete scan and returns all expired znodes. */
@@ -184,7 +175,7 @@ export class TreeDriver {
   }
 
   raiseFeatureLevel(level: number): Applied {
-    return this.entry(EntryKind.feature, encodeFeatureLevelRaised({ level }));
+    return this.entry(EntryKind.feature, encodeMessage('peer.FeatureLevelRaised', { level }));
   }
 
   read(operation: Operation, caller?: ReadCaller): DecodedAnswer & Pick<ReadOutcome, 'rows' | 'watch'> {

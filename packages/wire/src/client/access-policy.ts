@@ -1,4 +1,5 @@
-import { Right, type Acl } from './acl';
+import type { Acl } from '../generated/messages';
+import { Right } from './rights';
 import { decodeUtf8, encodeUtf8 } from '../encoding/utf8';
 
 /**

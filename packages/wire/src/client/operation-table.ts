@@ -1,4 +1,4 @@
-import { operations } from '../generated/operations';
+import { operations } from '../generated/tables';
 
 export interface OperationSpec {
   /** The field number in Request.operation and Answer.result. */
@@ -7,12 +7,12 @@ export interface OperationSpec {
   readonly streamOnly?: true;
   /** The feature level below which a write is refused with UNIMPLEMENTED, both on admission and when it is applied. */
   readonly featureLevel?: number;
-  /** The fields of the request, except `call`. */
-  readonly request: Readonly<Record<string, readonly [number: number, protobufType: string]>>;
+  /** True if field 1 of the request is a path, or the prefix of paths. */
+  readonly hasPath: boolean;
 }
 
 /**
- * Every operation of proto/grove/v1/coordination.proto. The state machine decodes committed entries by this table, so a new write, or a new
+ * Every operation of proto/grove/v1/coordination.proto. A new write, or a new
  * field of a write, requires a new feature level.
  */
 export const operationTable = {
@@ -21,7 +21,7 @@ export const operationTable = {
   advanceSequence: { ...operations.advanceSequence, featureLevel: 4 },
 } as const satisfies Record<string, OperationSpec>;
 
-export type OperationTable = typeof operationTable;
+type OperationTable = typeof operationTable;
 export type OperationType = keyof OperationTable;
 
 /** The operations whose row in the table matches `Row`. */
@@ -48,12 +48,14 @@ export function byOperationField<Value>(
   return values;
 }
 
-/** Returns the name of an operation's unary RPC. */
-export function rpcNameOf(type: OperationType): string {
-  return type.charAt(0).toUpperCase() + type.slice(1);
+const typeByField = byOperationField<OperationType | undefined>(({ type }) => type, undefined);
+
+/** Returns the operation type for a field number of Request.operation or Answer.result. */
+export function operationTypeOf(field: number): OperationType | undefined {
+  return typeByField[field];
 }
 
-/** Returns the name of an operation's request or result message. */
-export function messageNameOf<Kind extends 'Request' | 'Response'>(type: OperationType, kind: Kind): `${Capitalize<OperationType>}${Kind}` {
-  return `${rpcNameOf(type) as Capitalize<OperationType>}${kind}`;
+/** Returns the name of an operation's unary RPC. The names of its messages begin with it. */
+export function rpcNameOf<Type extends string>(type: Type): Capitalize<Type> {
+  return (type.charAt(0).toUpperCase() + type.slice(1)) as Capitalize<Type>;
 }

@@ -1,39 +1,26 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { varintLength } from '../encoding/byte-writer';
 import type { ByteWriter } from '../encoding/byte-writer';
+import type { Encodable } from '../encoding/message';
 import { WriterPool } from '../encoding/writer-pool';
-import { OperationField } from './operation-table';
+import { codecs } from '../generated/messages';
+import type { Item, SessionStarted } from '../generated/messages';
+import { RequestView as ReusedRequest, SessionRequestView } from '../generated/views';
 import { writeWatchEvent } from './watch';
 import type { EncodedEventDetails } from './watch';
 import { causeOf } from './remedies';
 
 /** The server side of the Session stream: decodes request frames and encodes response frames. */
 
-/**
- * One request in a frame. The decoder reuses this object, so a visitor must copy any values that it needs later. The encoded operation,
- * including its tag, is frame[operationStart, operationEnd).
- */
-export interface RequestView {
-  id: number;
-  sequence: number;
-  /** The read consistency: 0 or 1 for local, 2 for linearizable. */
-  consistency: number;
-  minZxid: number;
-  /** A write takes effect only while this session exists; 0 for no condition. */
-  lockSessionId: number;
-  /** For a resent read: the sequence number of the first write that was sent after it, or 0. */
-  nextWriteSequence: number;
-  /** The protobuf field number of the operation (an OperationField value), or 0 if the operation is missing or unknown. */
-  operationField: number;
-  operationStart: number;
-  operationEnd: number;
-}
+/** One request of a frame. Its operation, including the tag, is frame[operationStart, operationEnd). */
+export type RequestView = Omit<ReusedRequest, 'read'>;
 
 /** Receives the contents of a client frame in this order: open or attach, acknowledgement, requests, ping. */
 export interface SessionRequestVisitor {
   onOpen(timeoutMs: number, allowReadOnly: boolean): void;
   onAttach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly: boolean): void;
   onAcknowledged(sequence: number): void;
+  /** `request` is reused, so a visitor must copy any values that it needs later. Its `operationField` is 0 for an unknown operation. */
   onRequest(frame: Uint8Array, request: RequestView): void;
   onPing(id: number): void;
   /** Called first, if the frame requests a cursor with every event. */
@@ -42,157 +29,40 @@ export interface SessionRequestVisitor {
 
 const EMPTY = new Uint8Array(0);
 
-/** A lookup table indexed by protobuf field number. An entry is true if the number is a value of OperationField. */
-const knownOperation: readonly boolean[] = Array.from({ length: 64 }, (_, field) =>
-  (Object.values(OperationField) as number[]).includes(field),
-);
+class FrameReader {
+  private readonly reader = new ByteReader();
+  private readonly head = new SessionRequestView();
+  private readonly request = new ReusedRequest();
 
-// These readers are shared between calls to avoid allocation. A re-entrant call allocates its own readers.
-const sharedReader = new ByteReader();
-const sharedInner = new ByteReader();
-const sharedRequest: RequestView = {
-  id: 0,
-  sequence: 0,
-  consistency: 0,
-  minZxid: 0,
-  lockSessionId: 0,
-  nextWriteSequence: 0,
-  operationField: 0,
-  operationStart: 0,
-  operationEnd: 0,
-};
-let sharedInUse = false;
-
-function readRequest(reader: ByteReader, request: RequestView): boolean {
-  request.id = 0;
-  request.sequence = 0;
-  request.consistency = 0;
-  request.minZxid = 0;
-  request.lockSessionId = 0;
-  request.nextWriteSequence = 0;
-  request.operationField = 0;
-  request.operationStart = 0;
-  request.operationEnd = 0;
-  while (reader.next()) {
-    switch (reader.key) {
-      case (1 << 3) | 0:
-        request.id = reader.unsigned();
-        break;
-      case (2 << 3) | 0:
-        request.sequence = reader.unsigned();
-        break;
-      case (3 << 3) | 0:
-        request.consistency = reader.int32();
-        break;
-      case (4 << 3) | 0:
-        request.minZxid = reader.unsigned();
-        break;
-      case (5 << 3) | 0:
-        request.lockSessionId = reader.unsigned();
-        break;
-      case (6 << 3) | 0:
-        request.nextWriteSequence = reader.unsigned();
-        break;
-      default: {
-        const field = reader.key >>> 3;
-        const start = reader.keyStart;
-        const isOperation = (reader.key & 7) === 2 && field < 64 && knownOperation[field] === true;
-        reader.skip();
-        if (isOperation) {
-          request.operationField = field;
-          request.operationStart = start;
-          request.operationEnd = reader.position;
-        }
-      }
+  visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
+    const { reader, request } = this;
+    // The fields other than requests may appear anywhere in the frame.
+    const { eventCursors, start, acknowledgedSequence, requestsKey, ping } = this.head.read(reader.reset(frame));
+    if (reader.failed) return false;
+    if (eventCursors) visitor.onEventCursors?.();
+    if (start?.type === 'open') visitor.onOpen(start.timeoutMs, start.allowReadOnly);
+    else if (start?.type === 'attach') visitor.onAttach(start.sessionId, start.sessionSecret, start.lastZxidSeen, start.allowReadOnly);
+    if (acknowledgedSequence > 0) visitor.onAcknowledged(acknowledgedSequence);
+    for (reader.reset(frame); reader.seek(requestsKey);) {
+      const outer = reader.enter();
+      request.read(reader);
+      if (reader.failed) return false;
+      reader.leave(outer);
+      visitor.onRequest(frame, request);
     }
+    if (ping !== null) visitor.onPing(ping.id);
+    return true;
   }
-  return !reader.failed;
+
+  /** Lets go of the frame. */
+  clear(): this {
+    this.head.read(this.reader.reset(EMPTY));
+    return this;
+  }
 }
 
-function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteReader, inner: ByteReader, request: RequestView): boolean {
-  // First pass: collect the fields other than requests, which may appear anywhere in the frame.
-  let start: 'none' | 'open' | 'attach' = 'none';
-  let timeoutMs = 0;
-  let sessionId = 0;
-  let secret: Uint8Array = EMPTY;
-  let lastZxidSeen = 0;
-  let allowReadOnly = false;
-  let acknowledged = 0;
-  let pingId = -1;
-  let eventCursors = false;
-  reader.reset(frame);
-  while (reader.next()) {
-    switch (reader.key) {
-      case (1 << 3) | 2: {
-        start = 'open';
-        timeoutMs = 0;
-        allowReadOnly = false;
-        const outer = reader.enter();
-        while (reader.next()) {
-          if (reader.key === ((1 << 3) | 0)) timeoutMs = reader.int32();
-          else if (reader.key === ((2 << 3) | 0)) allowReadOnly = reader.boolean();
-          else reader.skip();
-        }
-        reader.leave(outer);
-        break;
-      }
-      case (2 << 3) | 2: {
-        start = 'attach';
-        sessionId = 0;
-        secret = EMPTY;
-        lastZxidSeen = 0;
-        allowReadOnly = false;
-        const outer = reader.enter();
-        while (reader.next()) {
-          if (reader.key === ((1 << 3) | 0)) sessionId = reader.unsigned();
-          else if (reader.key === ((2 << 3) | 2)) secret = reader.bytes();
-          else if (reader.key === ((3 << 3) | 0)) lastZxidSeen = reader.unsigned();
-          else if (reader.key === ((4 << 3) | 0)) allowReadOnly = reader.boolean();
-          else reader.skip();
-        }
-        reader.leave(outer);
-        break;
-      }
-      case (4 << 3) | 0:
-        acknowledged = reader.unsigned();
-        break;
-      case (6 << 3) | 0:
-        eventCursors = reader.boolean();
-        break;
-      case (5 << 3) | 2: {
-        pingId = 0;
-        const outer = reader.enter();
-        while (reader.next()) {
-          if (reader.key === ((1 << 3) | 0)) pingId = reader.unsigned();
-          else reader.skip();
-        }
-        reader.leave(outer);
-        break;
-      }
-      default:
-        reader.skip();
-    }
-  }
-  if (reader.failed) return false;
-  if (eventCursors) visitor.onEventCursors?.();
-  if (start === 'open') visitor.onOpen(timeoutMs, allowReadOnly);
-  else if (start === 'attach') visitor.onAttach(sessionId, secret, lastZxidSeen, allowReadOnly);
-  if (acknowledged > 0) visitor.onAcknowledged(acknowledged);
-  reader.reset(frame);
-  while (reader.next()) {
-    if (reader.key !== ((3 << 3) | 2)) {
-      reader.skip();
-      continue;
-    }
-    const length = reader.length();
-    inner.reset(frame, reader.position, reader.position + length);
-    reader.position += length;
-    if (!readRequest(inner, request)) return false;
-    visitor.onRequest(frame, request);
-  }
-  if (pingId >= 0) visitor.onPing(pingId);
-  return true;
-}
+/** Null while it is in use, so that a re-entrant call allocates its own. */
+let idleReader: FrameReader | null = null;
 
 /**
  * Decodes a SessionRequest and passes its contents to `visitor`. An acknowledgement with the value 0 is not passed to the visitor. If a
@@ -200,18 +70,11 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
  * some of its contents may already have been visited. Never throws.
  */
 export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
-  if (sharedInUse) {
-    return visit(frame, visitor, new ByteReader(), new ByteReader(), { ...sharedRequest });
-  }
-  sharedInUse = true;
-  try {
-    return visit(frame, visitor, sharedReader, sharedInner, sharedRequest);
-  } finally {
-    sharedInUse = false;
-    // Do not retain the frame in the shared readers.
-    sharedReader.reset(EMPTY);
-    sharedInner.reset(EMPTY);
-  }
+  const reader = idleReader ?? new FrameReader();
+  idleReader = null;
+  const isValid = reader.visit(frame, visitor);
+  idleReader = reader.clear();
+  return isValid;
 }
 
 /** The pool of writers that all response builders share. A builder borrows a writer only while it has unsent items. */
@@ -232,33 +95,8 @@ export class SessionResponseBuilder {
     return this.writer === null ? 0 : this.writer.byteLength;
   }
 
-  started(item: {
-    sessionId: number;
-    sessionSecret: Uint8Array;
-    timeoutMs: number;
-    generation: number;
-    lastSequence: number;
-    zxid: number;
-    replica: number;
-    readOnly?: boolean;
-    maxFrameBytes?: number;
-    ordersResentReads?: boolean;
-  }): void {
-    const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    const inner = writer.beginMessage(1);
-    writer.integerField(1, item.sessionId);
-    writer.bytesField(2, item.sessionSecret);
-    writer.integerField(3, item.timeoutMs);
-    writer.integerField(4, item.generation);
-    writer.integerField(5, item.lastSequence);
-    writer.integerField(6, item.zxid);
-    writer.integerField(7, item.replica);
-    writer.booleanField(8, item.readOnly === true);
-    writer.integerField(9, item.maxFrameBytes ?? 0);
-    writer.booleanField(10, item.ordersResentReads === true);
-    writer.endMessage(inner);
-    writer.endMessage(outer);
+  started(started: Encodable<SessionStarted>): void {
+    this.item({ started });
   }
 
   /** Appends a response. `answer` holds the encoded Answer fields without the ID, and is copied. */
@@ -273,17 +111,7 @@ export class SessionResponseBuilder {
 
   /** Appends an error response without a result. */
   failure(id: number, zxid: number, code: number, message: string, retryAfterMs: number): void {
-    const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    const inner = writer.beginMessage(2);
-    writer.integerField(1, id);
-    writer.integerField(2, zxid);
-    writer.integerField(3, code);
-    writer.stringField(4, message);
-    writer.integerField(5, retryAfterMs);
-    writer.stringField(7, causeOf(message) ?? '');
-    writer.endMessage(inner);
-    writer.endMessage(outer);
+    this.item({ answer: { id, zxid, code, message, retryAfterMs, cause: causeOf(message) } });
   }
 
   /** Appends a watch event. `details` holds the optional cursor and data. */
@@ -305,37 +133,19 @@ export class SessionResponseBuilder {
   }
 
   pong(id: number, zxid: number, confirmedMsAgo: number, behindMs = 0): void {
-    const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    const inner = writer.beginMessage(4);
-    writer.integerField(1, id);
-    writer.integerField(2, zxid);
-    writer.integerField(3, confirmedMsAgo);
-    writer.integerField(4, behindMs);
-    writer.endMessage(inner);
-    writer.endMessage(outer);
+    this.item({ pong: { id, zxid, confirmedMsAgo, behindMs } });
   }
 
   bookmark(zxid: number, cursor: Uint8Array, accessChanged = false): void {
-    const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    const inner = writer.beginMessage(5);
-    writer.integerField(1, zxid);
-    writer.bytesField(2, cursor);
-    if (accessChanged) writer.integerField(3, 1);
-    writer.endMessage(inner);
-    writer.endMessage(outer);
+    this.item({ bookmark: { zxid, cursor, accessChanged } });
   }
 
   ended(code: number, message: string): void {
-    const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    const inner = writer.beginMessage(6);
-    writer.integerField(1, code);
-    writer.stringField(2, message);
-    writer.stringField(3, causeOf(message) ?? '');
-    writer.endMessage(inner);
-    writer.endMessage(outer);
+    this.item({ ended: { code, message, cause: causeOf(message) } });
+  }
+
+  private item(item: Encodable<Item>): void {
+    (this.writer ??= writerPool.take()).messageField(1, item, codecs.Item.write);
   }
 
   /** Returns the frame in a new buffer and resets the builder. */

@@ -107,7 +107,7 @@ describe('strings', () => {
     `${'a'.repeat(126)}é`,
   ])('round-trips (%#)', (text) => {
     const writer = new ByteWriter(1);
-    writer.presentStringField(3, text);
+    writer.stringField(3, text, true);
     writer.integerField(4, 7);
     const bytes = writer.take();
     const reader = new ByteReader(bytes);

@@ -5,6 +5,14 @@ const TWO_POW_28 = 0x10000000;
 const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
+/** From this length in bytes, a Buffer decodes a string faster than `decodeUtf8` does. */
+const NATIVE_STRING_BYTES_MIN = 32;
+
+/** Node's Buffer, which this package must not import. */
+interface NodeBuffer {
+  toString(encoding: 'utf8', start: number, end: number): string;
+}
+
 /**
  * A protobuf reader for untrusted input. It never throws: malformed data or an integer outside JavaScript's safe range sets `failed`. After
  * that, reads return zero or an empty value, and `next` returns false.
@@ -59,6 +67,15 @@ export class ByteReader {
     return !this.failed;
   }
 
+  /** Advances to the next field that has this key. Returns false if there is none. */
+  seek(key: number): boolean {
+    while (this.next()) {
+      if (this.key === key) return true;
+      this.skip();
+    }
+    return false;
+  }
+
   /** Skips the value of the field that `next` found. */
   skip(): void {
     switch (this.key & 7) {
@@ -68,12 +85,9 @@ export class ByteReader {
       case 1:
         this.advance(8);
         return;
-      case 2: {
-        // Use a temporary variable, because `position += length()` would read `position` before `length()` advances it.
-        const length = this.length();
-        this.position += length;
+      case 2:
+        this.span();
         return;
-      }
       case 5:
         this.advance(4);
         return;
@@ -134,6 +148,18 @@ export class ByteReader {
     return 0;
   }
 
+  /** Reads any int64. A value outside ±2^53 is rounded. */
+  roundedInteger(): number {
+    const start = this.position;
+    const low = this.int32() >>> 0;
+    let high = 0;
+    for (let index = 4; start + index < this.position; index++) {
+      const bits = (this.buffer[start + index] ?? 0) & 0x7f;
+      high |= index === 4 ? bits >>> 4 : bits << (7 * index - 32);
+    }
+    return this.failed ? 0 : high * TWO_POW_32 + low;
+  }
+
   /** Reads an int32 or enum. Like other protobuf readers, it truncates the value to 32 bits. */
   int32(): number {
     const start = this.position;
@@ -157,12 +183,12 @@ export class ByteReader {
   }
 
   boolean(): boolean {
-    const start = this.position;
-    this.varintSkip();
-    for (let position = start; position < this.position; position++) {
-      if (((this.buffer[position] ?? 0) & 0x7f) !== 0) return !this.failed;
-    }
-    return false;
+    return this.roundedInteger() !== 0;
+  }
+
+  /** Reads an sfixed64. */
+  bigint(): bigint {
+    return BigInt(this.fixed32()) + (BigInt(this.fixed32() | 0) << 32n);
   }
 
   fixed32(): number {
@@ -185,23 +211,41 @@ export class ByteReader {
     return length;
   }
 
-  /** Reads a bytes field as a view, without copying. */
-  bytes(): Uint8Array {
+  /** Skips a length-delimited value, and returns the offset of its payload, which ends at the new position. */
+  span(): number {
     const length = this.length();
     const start = this.position;
     this.position = start + length;
-    return this.buffer.subarray(start, start + length);
+    return start;
+  }
+
+  /** Reads a bytes field as a view, without copying. */
+  bytes(): Uint8Array {
+    return this.buffer.subarray(this.span(), this.position);
   }
 
   /** Reads a string. Fails on invalid UTF-8. */
   string(): string {
-    const length = this.length();
-    const start = this.position;
-    this.position = start + length;
-    const text = decodeUtf8(this.buffer, start, start + length);
+    const start = this.span();
+    const { buffer, position: end } = this;
+    if (end - start >= NATIVE_STRING_BYTES_MIN && 'readUInt8' in buffer) {
+      const native: NodeBuffer = buffer;
+      const text = native.toString('utf8', start, end);
+      // A Buffer replaces invalid UTF-8, which must be an error.
+      if (!text.includes('\ufffd')) return text;
+    }
+    const text = decodeUtf8(buffer, start, end);
     if (text !== null) return text;
     this.fail();
     return '';
+  }
+
+  /** Reads a nested message. */
+  message<Message>(read: (reader: ByteReader) => Message): Message {
+    const outerEnd = this.enter();
+    const message = read(this);
+    this.leave(outerEnd);
+    return message;
   }
 
   /** Enters a nested message. Pass the return value to `leave`. */

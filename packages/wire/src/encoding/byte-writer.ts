@@ -34,7 +34,8 @@ export function integerFieldLength(value: number): number {
 /**
  * A protobuf writer with one buffer, which grows by doubling and is reused after `take`.
  *
- * The `…Field` methods write a tag and value, and omit zero values as proto3 specifies. Writing an integer outside JavaScript's safe range
+ * The `…Field` methods write a tag and value, and omit a zero value as proto3 specifies, unless `evenIfZero` is set for an `optional`
+ * field, a member of a oneof or an element of a list. Writing an integer outside JavaScript's safe range
  * throws a RangeError, because rounding could silently change a value such as a zxid.
  */
 export class ByteWriter {
@@ -208,57 +209,69 @@ export class ByteWriter {
     this.varint(field * 8 + wireType);
   }
 
-  /** Writes an integer, enum or bool field, which may be negative. Omits zero. */
-  integerField(field: number, value: number): void {
-    if (value === 0) return;
+  /** Writes an integer or enum field, which may be negative. */
+  integerField(field: number, value: number, evenIfZero = false): void {
+    if (value === 0 && !evenIfZero) return;
     this.tag(field, 0);
     this.signed(value);
   }
 
-  /** Like `integerField`, but also writes zero. Use it for `optional` fields and oneof members. */
-  presentIntegerField(field: number, value: number): void {
-    this.tag(field, 0);
-    this.signed(value);
+  /** Writes a list of integers. */
+  packedField(field: number, values: readonly number[]): void {
+    if (values.length === 0) return;
+    const begin = this.beginMessage(field);
+    for (const value of values) this.signed(value);
+    this.endMessage(begin);
   }
 
-  booleanField(field: number, value: boolean): void {
-    if (value) this.integerField(field, 1);
+  booleanField(field: number, value: boolean, evenIfZero = false): void {
+    this.integerField(field, value ? 1 : 0, evenIfZero);
   }
 
-  /** Writes a sint32 (zigzag) field. Omits zero. */
-  zigzagField(field: number, value: number): void {
-    if (value === 0) return;
+  /** Writes an sfixed64 field. */
+  bigintField(field: number, value: bigint, evenIfZero = false): void {
+    if (value === 0n && !evenIfZero) return;
+    this.tag(field, 1);
+    this.fixed32(Number(BigInt.asUintN(32, value)));
+    this.fixed32(Number(BigInt.asUintN(32, value >> 32n)));
+  }
+
+  /** Writes a sint32 (zigzag) field. */
+  zigzagField(field: number, value: number, evenIfZero = false): void {
+    if (value === 0 && !evenIfZero) return;
     this.tag(field, 0);
     this.varint(((value << 1) ^ (value >> 31)) >>> 0);
   }
 
-  fixed32Field(field: number, value: number): void {
-    if (value === 0) return;
+  fixed32Field(field: number, value: number, evenIfZero = false): void {
+    if (value === 0 && !evenIfZero) return;
     this.tag(field, 5);
     this.fixed32(value);
   }
 
-  /** Writes a bytes field, unless the value is empty. */
-  bytesField(field: number, value: Uint8Array): void {
-    if (value.length > 0) this.presentBytesField(field, value);
+  bytesField(field: number, value: Uint8Array, evenIfZero = false): void {
+    if (value.length > 0 || evenIfZero) this.presentBytesField(field, value);
   }
 
-  /** Writes a length-delimited field even if it is empty. Use it for messages, repeated elements and oneof members. */
+  /** Writes value[start, end) as a field, even if it is empty. */
   presentBytesField(field: number, value: Uint8Array, start = 0, end = value.length): void {
     this.tag(field, 2);
     this.varint(end - start);
     this.append(value, start, end);
   }
 
-  /** Writes a string field, unless the string is empty. */
-  stringField(field: number, text: string): void {
-    if (text.length > 0) this.presentStringField(field, text);
-  }
-
-  /** Writes a string field even if the string is empty. Use it for the elements of a repeated field. */
-  presentStringField(field: number, text: string): void {
+  stringField(field: number, text: string, evenIfZero = false): void {
+    if (!(text.length > 0 || evenIfZero)) return;
     this.tag(field, 2);
     this.string(text);
+  }
+
+  /** Writes a nested message, which may already be encoded. */
+  messageField<Message>(field: number, message: Message | Uint8Array, write: (writer: ByteWriter, message: Message) => void): void {
+    if (ArrayBuffer.isView(message)) return this.presentBytesField(field, message);
+    const begin = this.beginMessage(field);
+    write(this, message);
+    this.endMessage(begin);
   }
 
   /** Writes a length-prefixed UTF-8 string. */

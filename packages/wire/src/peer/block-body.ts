@@ -219,7 +219,7 @@ export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBo
 export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[], clockOffsetMs: number | null = null): Uint8Array {
   const time = new ByteWriter(16);
   // The clock offset must precede the timestamp, because the reader stops scanning at the timestamp.
-  if (clockOffsetMs !== null) time.presentIntegerField(3, clockOffsetMs);
+  if (clockOffsetMs !== null) time.integerField(3, clockOffsetMs, true);
   time.integerField(1, timeMs);
   let length = time.byteLength;
   for (const group of groups) length += 1 + varintLength(group.length) + group.length;

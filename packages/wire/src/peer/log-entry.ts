@@ -149,7 +149,7 @@ export class EntryGroupBuilder {
     }
     const identities = this.identities;
     identities.reset();
-    for (const identity of caller) identities.presentStringField(10, identity);
+    for (const identity of caller) identities.stringField(10, identity, true);
     length += identities.byteLength;
     const quotaWarnsOnly = entry.quotaWarnsOnly === true;
     if (quotaWarnsOnly) length += BOOLEAN_FIELD_BYTES;

@@ -1,6 +1,6 @@
 import { seededRandom } from '@grove/test-kit';
 import { operationSpecs } from '../client/operation-table';
-import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSuccess, Stat, AddWatchOperation, WatcherType } from '../index';
+import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSuccess, Stat, AddWatchRequest, WatcherType } from '../index';
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
 
@@ -71,7 +71,7 @@ export function randomValues(seed: number) {
   ];
   const watcher = (): { watcherType?: WatcherType } =>
     some({ watcherType: pick(['children', 'data', 'any', 'persistent', 'persistentRecursive'] as const, 'any') });
-  const addWatch = (): AddWatchOperation => ({
+  const addWatch = (): AddWatchRequest => ({
     type: 'addWatch',
     path: path(),
     mode: pick(['persistent', 'persistentRecursive'] as const, 'persistent'),
@@ -110,12 +110,12 @@ export function randomValues(seed: number) {
       ...some({ parents: true }),
       ...some({ expectedMzxid: limit() }),
     },
-    { type: 'exists', path: path(), watch: boolean() },
-    { type: 'getData', path: path(), watch: boolean() },
+    { type: 'exists', path: path(), ...some({ watch: true }) },
+    { type: 'getData', path: path(), ...some({ watch: true }) },
     {
       type: 'getChildren',
       path: path(),
-      watch: boolean(),
+      ...some({ watch: true }),
       ...some({ pageSize: pick([1, -1, 2 ** 31 - 1], 1) }),
       ...some({ pageToken: filled() }),
       ...some({ withData: true }),
@@ -140,7 +140,7 @@ export function randomValues(seed: number) {
       persistentPaths: ['/p'],
       persistentRecursivePaths: [path()],
       ...some({ cursor: filled() }),
-      ...some({ persistentWatches: [addWatch(), addWatch()] }),
+      ...some({ persistentWatches: [{ watch: addWatch() }, { watch: addWatch() }] }),
       ...some({ asZooKeeper: true }),
     },
     { type: 'multiRead', parts: reads() },

@@ -71,6 +71,7 @@ async function explain(
   );
   const mistakes = await pendingMistakes;
   if (mistakes !== null) return new CliError(`${error.name}: ${mistakes}`);
+  if (statuses.every((each) => each === null)) return error;
   // The replica's own message names the remedies for data below the minimum level.
   const { FEATURE_LEVEL_MIN } = await import('@grove/backup');
   if (statuses.some((each) => each !== null && each.featureLevel > 0 && each.featureLevel < FEATURE_LEVEL_MIN)) return error;

@@ -1,13 +1,6 @@
-import {
-  ErrorCode,
-  decodeListMembersRequest,
-  decodeListSessionsRequest,
-  decodeNumberedRequest,
-  encodeExamination,
-  messageCodec,
-} from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
-import { route, whenPermitted } from '../grpc/unary-method';
+import { routes, whenPermitted } from '../grpc/unary-method';
 import { dialedMembers } from '../peers/dial-peer';
 import { callRelay } from '../peers/relay-call';
 import type { Core, ReplicaFeature, Servers } from '../seam';
@@ -33,31 +26,24 @@ export class DiagnosticsFeature implements ReplicaFeature {
     const relay = this.createRelay(servers);
     peers.serveRelay(relay.fromPeer);
     clients.addRoutes('grove.v1.DiagnosticsService', {
-      ListSessions: route(decodeListSessionsRequest, ({ call, query }, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () =>
-          reply.ok(messageCodec.encode('ListSessionsResponse', diagnosis.sessions(query))),
-        ),
-      ),
-      ListTraffic: route(decodeNumberedRequest, ({ call, number }, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () =>
-          reply.ok(messageCodec.encode('ListTrafficResponse', diagnosis.traffic(number))),
-        ),
-      ),
-      // The requests of Examine and RecordBackup have the same single field as ListMembersRequest.
-      Examine: route(decodeListMembersRequest, (call, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'examine', reply, () => {
-          collector.examine().then(
-            (examination) => reply.ok(encodeExamination(examination)),
-            (error: unknown) =>
-              reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message: `failed to collect diagnostics: ${String(error)}` }),
-          );
-        }),
-      ),
-      RecordBackup: route(decodeListMembersRequest, (call, reply, caller) =>
-        whenPermitted(engine, { ...call, caller }, 'recordBackup', reply, () => {
-          void Promise.resolve(this.backups.scheduled?.record()).then(() => reply.ok(new Uint8Array(0)));
-        }),
-      ),
+      ...routes({
+        ListSessions: ({ call, ...query }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () => reply.send(diagnosis.sessions(query))),
+        ListTraffic: ({ call, limit }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () => reply.send(diagnosis.traffic(limit))),
+        Examine: ({ call }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, 'examine', reply, () => {
+            collector
+              .examine()
+              .then(reply.send, (error: unknown) =>
+                reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message: `failed to collect diagnostics: ${String(error)}` }),
+              );
+          }),
+        RecordBackup: ({ call }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, 'recordBackup', reply, () => {
+            void Promise.resolve(this.backups.scheduled?.record()).then(() => reply.send({}));
+          }),
+      }),
       Relay: { handle: relay.fromClient, bytesMax: REQUEST_BYTES_MAX },
     });
   }

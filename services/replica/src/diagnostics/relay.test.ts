@@ -1,5 +1,5 @@
 import type { Caller } from '@grove/engine';
-import { ErrorCode, decodeRelayResponse, encodeRelayRequest, errorName, type RelayedMethod } from '@grove/wire';
+import { ErrorCode, errorName, type RelayedMethod, encodeMessage, decodeMessage } from '@grove/wire';
 import type { UnaryHandler } from '../grpc/unary-method';
 import { CALLS_PER_MEMBER_MAX, Relay, type RelayDeps } from './relay';
 
@@ -38,11 +38,17 @@ function newCluster(both: Partial<RelayDeps> = {}, second: Partial<RelayDeps> = 
   const callReplica = (replica: number, method: RelayedMethod = 'Examine'): Promise<string> =>
     new Promise((resolve) => {
       const ok = (bytes: Uint8Array): void => {
-        const response = decodeRelayResponse(bytes);
+        const response = decodeMessage('RelayResponse', bytes);
         resolve(response !== null && 'failure' in response ? response.failure.kind : 'answered');
       };
       const reply = { ok, failed: ({ code }: { code: number }) => resolve(errorName(code)), malformed: jest.fn(), parts: jest.fn() };
-      entry.fromClient(Buffer.from(encodeRelayRequest({ replica, method, request: new Uint8Array(0) })), reply, caller);
+      entry.fromClient(
+        Buffer.from(
+          encodeMessage('RelayRequest', { replica, [method.replace(/^./, (letter) => letter.toLowerCase())]: new Uint8Array(0) }),
+        ),
+        reply,
+        caller,
+      );
     });
   return { callReplica, served, dialed };
 }

@@ -1,14 +1,6 @@
 import type { Caller } from '@grove/engine';
-import {
-  ErrorCode,
-  decodePeerRelayRequest,
-  decodePeerRelayResponse,
-  decodeRelayRequest,
-  encodePeerRelayRequest,
-  encodePeerRelayResponse,
-  encodeRelayResponse,
-} from '@grove/wire';
-import type { PeerRelayRequest, PeerRelayResponse, RelayFailure, RelayRequest, RelayedMethod } from '@grove/wire';
+import { ErrorCode, encodeMessage, decodeMessage, rpcNameOf } from '@grove/wire';
+import type { PeerRelayRequest, PeerRelayResponse, RelayFailure, RelayedMethod } from '@grove/wire';
 import type { UnaryHandler, UnaryReply, UnaryRoute } from '../grpc/unary-method';
 import type { RelayHandler } from '../peers/peer-server';
 
@@ -21,6 +13,21 @@ export const CALLS_PER_MEMBER_MAX = 16;
 export const REQUEST_BYTES_MAX = 256 * 1024;
 const CONNECTION_IDENTITY = /^(?:ip|x509|spiffe|key):/;
 const EMPTY = new Uint8Array(0);
+
+interface RelayedCall {
+  readonly replica: number;
+  /** The member of the oneof in RelayRequest and RelayResponse. */
+  readonly field: string;
+  readonly method: RelayedMethod;
+  readonly request: Uint8Array;
+}
+
+/** Returns null if the RelayRequest is malformed or contains no known request. */
+function relayedCallOf(bytes: Uint8Array): RelayedCall | null {
+  const { replica = 0, ...requests } = decodeMessage('RelayRequest', bytes) ?? {};
+  const [field, request] = Object.entries<Uint8Array>(requests)[0] ?? [];
+  return field === undefined || request === undefined ? null : { replica, field, method: rpcNameOf(field) as RelayedMethod, request };
+}
 
 export interface RelayDeps {
   readonly replica: number;
@@ -54,7 +61,7 @@ export class Relay {
 
   /** Handles DiagnosticsService.Relay. */
   readonly fromClient: UnaryHandler = (bytes, reply, caller) => {
-    const request = decodeRelayRequest(bytes);
+    const request = relayedCallOf(bytes);
     if (request === null) reply.malformed();
     else if (request.replica === this.deps.replica) this.answer(request, caller, (outcome) => respond(reply, outcome));
     else this.forward(request, bytes, caller, (outcome) => respond(reply, outcome));
@@ -62,20 +69,15 @@ export class Relay {
 
   /** Handles PeerService.Relay. */
   readonly fromPeer: RelayHandler = (bytes, send, reject, isTls) => {
-    const relayed = bytes.length > 2 * REQUEST_BYTES_MAX ? null : decodePeerRelayRequest(bytes);
-    const request = relayed === null ? null : decodeRelayRequest(relayed.request);
+    const relayed = bytes.length > 2 * REQUEST_BYTES_MAX ? null : decodeMessage('peer.RelayRequest', bytes);
+    const request = relayed === null ? null : relayedCallOf(relayed.request);
     if (relayed === null || request === null) reject('malformed Relay request');
     else if (request.replica !== this.deps.replica || !this.isFromOwnCluster(relayed)) reject('the request is for a different replica');
-    else if (this.requiresTls(request.method) && !isTls) send(encodePeerRelayResponse(NEEDS_PEER_TLS));
-    else this.answer(request, this.callerOf(relayed, isTls), (outcome) => send(encodePeerRelayResponse(outcome)));
+    else if (this.requiresTls(request.method) && !isTls) send(encodeMessage('peer.RelayResponse', NEEDS_PEER_TLS));
+    else this.answer(request, this.callerOf(relayed, isTls), (outcome) => send(encodeMessage('peer.RelayResponse', outcome)));
   };
 
-  private forward(
-    { replica, method }: RelayRequest,
-    request: Uint8Array,
-    caller: Caller,
-    done: (outcome: PeerRelayResponse) => void,
-  ): void {
+  private forward({ replica, method }: RelayedCall, request: Uint8Array, caller: Caller, done: (outcome: PeerRelayResponse) => void): void {
     const { deps, calls } = this;
     const member = deps.members().find(({ id }) => id === replica);
     const inProgress = calls.get(replica) ?? 0;
@@ -86,14 +88,15 @@ export class Relay {
     else {
       // Status needs no credentials, and may cross a peer port that is less protected than the client port.
       const { identities, address = '', authorization = null } = method === 'Status' ? ANONYMOUS : caller;
-      const relayed = encodePeerRelayRequest({
+      const relayed = encodeMessage('peer.RelayRequest', {
         cluster: deps.cluster,
         senderIncarnation: deps.incarnation(),
         recipientIncarnation: member.incarnation,
         request,
         identities,
         address,
-        authorization,
+        authorizationScheme: authorization?.scheme,
+        authorization: authorization?.credential,
       });
       // Count the call only once it has started, because dialing can throw. The callback never runs synchronously.
       deps.callPeer(
@@ -105,7 +108,8 @@ export class Relay {
           if ('kind' in result) done(failureOutcome(result));
           else
             done(
-              decodePeerRelayResponse(result) ?? errorOutcome(ErrorCode.MARSHALLINGERROR, `replica ${replica} sent a malformed response`),
+              decodeMessage('peer.RelayResponse', result) ??
+                errorOutcome(ErrorCode.MARSHALLINGERROR, `replica ${replica} sent a malformed response`),
             );
         },
         this.requiresTls(method),
@@ -114,9 +118,9 @@ export class Relay {
     }
   }
 
-  private answer({ method, request }: RelayRequest, caller: Caller, done: (outcome: PeerRelayResponse) => void): void {
+  private answer({ field, method, request }: RelayedCall, caller: Caller, done: (outcome: PeerRelayResponse) => void): void {
     const reply: UnaryReply = {
-      ok: (response) => done({ code: ErrorCode.OK, message: '', response: encodeRelayResponse({ method, response }) }),
+      ok: (response) => done({ code: ErrorCode.OK, message: '', response: encodeMessage('RelayResponse', { [field]: response }) }),
       failed: ({ code, message }) => done(errorOutcome(code, message)),
       malformed: () => done(errorOutcome(ErrorCode.MARSHALLINGERROR, `malformed ${method} request`)),
       parts: () => done(errorOutcome(ErrorCode.UNIMPLEMENTED, 'a stream cannot be relayed')),
@@ -142,11 +146,14 @@ export class Relay {
   }
 
   /** The identities of the client's connection cannot be verified here, so they are accepted only from a peer with a valid certificate. */
-  private callerOf({ identities, address, authorization }: PeerRelayRequest, isTls: boolean): Caller {
+  private callerOf(
+    { identities, address, authorizationScheme: scheme, authorization: credential }: PeerRelayRequest,
+    isTls: boolean,
+  ): Caller {
     return {
       identities: isTls ? identities.filter((identity) => CONNECTION_IDENTITY.test(identity)) : [],
       ...(address !== '' && { address }),
-      ...(authorization !== null && { authorization }),
+      ...(scheme !== '' && { authorization: { scheme, credential } }),
     };
   }
 }
@@ -158,7 +165,7 @@ const NEEDS_PEER_TLS = failureOutcome({
 });
 
 function failureOutcome(failure: RelayFailure): PeerRelayResponse {
-  return { code: ErrorCode.OK, message: '', response: encodeRelayResponse({ failure }) };
+  return { code: ErrorCode.OK, message: '', response: encodeMessage('RelayResponse', { failure }) };
 }
 
 function errorOutcome(code: number, message: string): PeerRelayResponse {

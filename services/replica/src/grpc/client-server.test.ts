@@ -1,22 +1,18 @@
 import { Client, credentials, Metadata, type ClientDuplexStream, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import {
-  decodeKeepAliveResponse,
-  decodeServerInfo,
   decodeStatusDetails,
-  decodeStatusResponse,
   decodeUnaryResponse,
   encodeAnswer,
-  encodeKeepAliveRequest,
   encodeUnaryRequest,
-  encodeWatchRequest,
   ErrorCode,
   GrpcStatus,
   REQUEST_ID_FORGOTTEN,
   RESPONSE_WITHHELD,
   rpcNameOf,
   unaryKinds,
+  encodeMessage,
+  decodeMessage,
 } from '@grove/wire';
-import { decodeOpenSessionResponse, encodeOpenSessionRequest } from '@grove/wire/dist/testing/codecs';
 import { fixedLimits } from '@grove/engine';
 import { createMetrics, type Metrics } from '@grove/telemetry';
 import { connect as connectHttp2, constants } from 'node:http2';
@@ -132,7 +128,7 @@ describe('client server', () => {
       await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
       expect(engine.calls[0]?.caller).toMatchObject(caller);
       engine.session = { ok: true, value: { sessionId: 6, sessionSecret: new Uint8Array(16), timeoutMs: 0, zxid: 6 } };
-      await call(path('OpenSession'), encodeOpenSessionRequest({ timeoutMs: 0 }));
+      await call(path('OpenSession'), encodeMessage('OpenSessionRequest', { timeoutMs: 0 }));
       expect(engine.openers).toMatchObject([caller]);
       const session = openStream();
       session.write(Buffer.from('a'));
@@ -141,16 +137,17 @@ describe('client server', () => {
         identity,
         identity,
         Buffer.from(
-          encodeWatchRequest({
+          encodeMessage('WatchRequest', {
             path: '/a',
             recursive: false,
             startCursor: new Uint8Array(0),
             types: [],
-            sessionId: 5,
-            sessionSecret: Buffer.from('secret'),
-            minZxid: 0,
             withData: true,
-            credentials: [{ scheme: 'digest', credential: Buffer.from('alice:pw') }],
+            call: {
+              sessionId: 5,
+              sessionSecret: Buffer.from('secret'),
+              credentials: [{ scheme: 'digest', credential: Buffer.from('alice:pw') }],
+            },
           }),
         ),
       );
@@ -256,7 +253,7 @@ describe('client server', () => {
           code: GrpcStatus.INVALID_ARGUMENT,
           details: { reason: 'MARSHALLINGERROR' },
         });
-        expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
+        expect(decodeMessage('GetServerInfoResponse', await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
         expect(engine.calls).toHaveLength(0);
       },
     );
@@ -282,22 +279,29 @@ describe('client server', () => {
 
     test('session RPCs return results and error codes', async () => {
       engine.session = { ok: true, value: { sessionId: 7, sessionSecret: Buffer.alloc(16, 1), timeoutMs: 0, zxid: 30 } };
-      expect(decodeOpenSessionResponse(await call(path('OpenSession'), encodeOpenSessionRequest({ timeoutMs: 6_000 })))).toMatchObject({
+      expect(
+        decodeMessage('OpenSessionResponse', await call(path('OpenSession'), encodeMessage('OpenSessionRequest', { timeoutMs: 6_000 }))),
+      ).toMatchObject({
         sessionId: 7,
         timeoutMs: 6_000,
         zxid: 30,
       });
       expect(
-        decodeKeepAliveResponse(await call(path('KeepAlive'), encodeKeepAliveRequest({ sessionId: 7, sessionSecret: Buffer.alloc(16) }))),
+        decodeMessage(
+          'KeepAliveResponse',
+          await call(path('KeepAlive'), encodeMessage('KeepAliveRequest', { sessionId: 7, sessionSecret: Buffer.alloc(16) })),
+        ),
       ).toEqual({ confirmedMsAgo: 12, timeoutMs: 9_000, zxid: 30 });
-      expect(await failure(path('KeepAlive'), encodeKeepAliveRequest({ sessionId: 8, sessionSecret: Buffer.alloc(16) }))).toMatchObject({
+      expect(
+        await failure(path('KeepAlive'), encodeMessage('KeepAliveRequest', { sessionId: 8, sessionSecret: Buffer.alloc(16) })),
+      ).toMatchObject({
         code: GrpcStatus.FAILED_PRECONDITION,
         details: { reason: 'SESSIONEXPIRED' },
       });
     });
 
     test('server info and status are reported', async () => {
-      expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).toMatchObject({
+      expect(decodeMessage('GetServerInfoResponse', await call(path('GetServerInfo'), Buffer.alloc(0)))).toMatchObject({
         replica: 1,
         maxFrameBytes: 2_000_000,
         featureLevel: 1,
@@ -308,7 +312,7 @@ describe('client server', () => {
         reapIntervalMs: 60_000,
         ...fixedLimits,
       });
-      const status = decodeStatusResponse(await call('/grove.v1.MaintenanceService/Status', Buffer.alloc(0)));
+      const status = decodeMessage('StatusResponse', await call('/grove.v1.MaintenanceService/Status', Buffer.alloc(0)));
       expect(status).toMatchObject({ role: 'leader', term: 3, appliedIndex: 39, digest: '00ff00ff00ff00ff', pid: process.pid });
     });
   });
@@ -401,19 +405,17 @@ describe('client server', () => {
       socket.resume();
       socket.write('GET / HTTP/1.1\r\n\r\n\u0000\u0001\u0002'.repeat(100));
       await new Promise((resolve) => socket.once('close', resolve));
-      expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
+      expect(decodeMessage('GetServerInfoResponse', await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
     });
   });
 
   describe('watch streams', () => {
-    const request = encodeWatchRequest({
+    const request = encodeMessage('WatchRequest', {
       path: '/a',
       recursive: true,
       startCursor: Buffer.from('c'),
       types: ['deleted'],
-      sessionId: 0,
-      sessionSecret: Buffer.alloc(0),
-      minZxid: 4,
+      call: { minZxid: 4 },
     });
 
     function watch() {

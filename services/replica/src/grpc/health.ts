@@ -1,18 +1,17 @@
-import { ByteReader, ByteWriter, GrpcStatus } from '@grove/wire';
+import type { ServingStatus } from '@grove/wire';
+import { GrpcStatus, encodeMessage, decodeMessage } from '@grove/wire';
 import { methodPath } from './client-protocol';
 import { singleRequest, type Call } from './grpc-call';
 import type { GrpcServer } from './grpc-server';
 
 const SERVICE = 'grpc.health.v1.Health';
-/** Values of the `HealthCheckResponse.ServingStatus` enum in grpc.health.v1. */
-const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
 
 /**
  * Implements grpc.health.v1. The official health check library is not used because it loads a .proto parser, which would account for a
  * sixth of the startup time.
  */
 export class HealthService {
-  private readonly statuses = new Map<string, number>();
+  private readonly statuses = new Map<string, ServingStatus>();
   private readonly watchers = new Map<Call, string>();
 
   addTo(server: Pick<GrpcServer, 'add'>): void {
@@ -36,14 +35,15 @@ export class HealthService {
           return null;
         }
         this.watchers.set(call, name);
-        call.write(response(this.statuses.get(name) ?? ServingStatus.serviceUnknown));
+        call.write(response(this.statuses.get(name) ?? 'serviceUnknown'));
         return { onClose: () => this.watchers.delete(call) };
       }),
     );
     server.add(
       methodPath(SERVICE, 'List'),
       singleRequest((_request, call) => {
-        respond(call, list(this.statuses));
+        const statuses = Object.fromEntries([...this.statuses].map(([name, status]) => [name, { status }]));
+        respond(call, encodeMessage('health.HealthListResponse', { statuses }));
         return null;
       }),
     );
@@ -51,7 +51,7 @@ export class HealthService {
 
   /** Sets a service's status. The empty name means the entire server. */
   set(service: string, serving: boolean): void {
-    const status = serving ? ServingStatus.serving : ServingStatus.notServing;
+    const status = serving ? 'serving' : 'notServing';
     this.statuses.set(service, status);
     for (const [call, name] of this.watchers) if (name === service) call.write(response(status));
   }
@@ -64,33 +64,10 @@ function respond(call: Call, message: Uint8Array): void {
   call.end();
 }
 
-/** Returns the `service` field of a HealthCheckRequest, or null if the message is malformed. */
 function serviceOf(request: Uint8Array): string | null {
-  const reader = new ByteReader(request);
-  let name: Uint8Array = new Uint8Array(0);
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) name = reader.bytes();
-    else reader.skip();
-  }
-  return reader.failed ? null : Buffer.from(name).toString();
+  return decodeMessage('health.HealthCheckRequest', request)?.service ?? null;
 }
 
-function response(status: number): Uint8Array {
-  const writer = new ByteWriter(8);
-  writer.integerField(1, status);
-  return writer.take();
-}
-
-/** Encodes a HealthListResponse. */
-function list(statuses: ReadonlyMap<string, number>): Uint8Array {
-  const writer = new ByteWriter();
-  for (const [name, status] of statuses) {
-    const entry = writer.beginMessage(1);
-    writer.stringField(1, name);
-    const value = writer.beginMessage(2);
-    writer.integerField(1, status);
-    writer.endMessage(value);
-    writer.endMessage(entry);
-  }
-  return writer.take();
+function response(status: ServingStatus): Uint8Array {
+  return encodeMessage('health.HealthCheckResponse', { status });
 }

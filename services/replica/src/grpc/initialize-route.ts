@@ -1,13 +1,11 @@
 import type { EngineApi } from '@grove/engine';
-import { ErrorCode, messageCodec } from '@grove/wire';
-import { refuse, route, whenPermitted, type UnaryRoutes } from './unary-method';
+import { ErrorCode } from '@grove/wire';
+import { refuse, whenPermitted, type Handler } from './unary-method';
 
 /** Implements InitializeCluster. A call that fails leaves no permission behind, so no cluster appears later by surprise. */
-export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
-  const decode = (bytes: Uint8Array) => messageCodec.decode('InitializeClusterRequest', bytes);
-  return route(decode, ({ call, replicas }, reply, caller) => {
-    if (engine.lineage !== null || engine.hasFoundCluster)
-      return reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: false }));
+export function initializeHandler(engine: EngineApi): Handler<'InitializeCluster'> {
+  return ({ call, replicas }, reply, caller) => {
+    if (engine.lineage !== null || engine.hasFoundCluster) return reply.send({ bootstrapped: false });
     whenPermitted(engine, { ...call, caller }, 'initializeCluster', reply, () => {
       const missing = engine.missingInitialMembers.map(({ id, peerAddress }) => `replica ${id} (${peerAddress})`).join(', ');
       if (engine.incarnation === '') return refuse(reply, { code: ErrorCode.CONNECTIONLOSS, message: 'this replica is still starting' });
@@ -16,8 +14,8 @@ export function initializeRoute(engine: EngineApi): UnaryRoutes[string] {
         return refuse(reply, { code: ErrorCode.NEWCONFIGNOQUORUM, message });
       }
       const message = engine.initialize(undefined, replicas);
-      if (message === null) reply.ok(messageCodec.encode('InitializeClusterResponse', { bootstrapped: true }));
+      if (message === null) reply.send({ bootstrapped: true });
       else refuse(reply, { code: ErrorCode.BADARGUMENTS, message });
     });
-  });
+  };
 }

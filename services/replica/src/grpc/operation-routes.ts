@@ -1,5 +1,14 @@
 import type { EngineApi } from '@grove/engine';
-import { answerToUnaryResponse, ByteReader, ErrorCode, failingPart, pathOfPart, rpcNameOf, splitUnary, unaryKinds } from '@grove/wire';
+import {
+  answerToUnaryResponse,
+  ErrorCode,
+  failingPart,
+  rpcNameOf,
+  splitUnary,
+  unaryKinds,
+  pathOfOperation,
+  OperationField,
+} from '@grove/wire';
 import type { UnaryKind } from '@grove/wire';
 import type { FailureDetails } from './call-failure';
 import type { UnaryRoute, UnaryRoutes } from './unary-method';
@@ -23,29 +32,28 @@ function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
       engine.call(call, (responseBytes) => {
         const response = answerToUnaryResponse(kind, responseBytes);
         if (response === null)
-          reply.failed({ code: ErrorCode.OUTCOMEUNKNOWN, message: "failed to decode the operation's result", path: pathOf(kind, request) });
+          reply.failed({
+            code: ErrorCode.OUTCOMEUNKNOWN,
+            message: "failed to decode the operation's result",
+            path: pathOf(kind, call.operation, null),
+          });
         else if (response.code === ErrorCode.OK) reply.ok(response.response);
-        else reply.failed(failureOf(kind, request, response));
+        else reply.failed(failureOf(kind, call.operation, response));
       });
     },
   };
 }
 
 /** For a failed multi, reports the path of the failing operation if the result identifies it. */
-function failureOf(kind: UnaryKind, request: Uint8Array, response: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureDetails {
+function failureOf(
+  kind: UnaryKind,
+  operation: Uint8Array,
+  response: NonNullable<ReturnType<typeof answerToUnaryResponse>>,
+): FailureDetails {
   const part = kind === 'multi' ? failingPart(response.response) : null;
-  if (part === null) return { ...response, path: pathOf(kind, request) };
-  return { ...response, path: pathOfPart(request, part), multi: { part, response: response.response } };
+  return { ...response, path: pathOf(kind, operation, part), ...(part !== null && { multi: { part, response: response.response } }) };
 }
 
-/** Returns the path of a request (string field 1). Returns an empty string for multi, multiRead and whoAmI, which have no single path. */
-function pathOf(kind: UnaryKind, request: Uint8Array): string {
-  if (kind === 'multi' || kind === 'multiRead') return '';
-  const reader = new ByteReader(request);
-  let path = '';
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else reader.skip();
-  }
-  return reader.failed ? '' : path;
+function pathOf(kind: UnaryKind, operation: Uint8Array, part: number | null): string {
+  return pathOfOperation(OperationField[kind], operation, 0, operation.length, part ?? -1);
 }

@@ -1,16 +1,7 @@
 import { Client, credentials, Metadata, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import type { MembershipCall, PartSink } from '@grove/engine';
 import { createMetrics, type Metrics } from '@grove/telemetry';
-import {
-  decodeSavedSnapshotPart,
-  encodeSavedSnapshotChunk,
-  encodeSavedSnapshotEnd,
-  encodeSavedSnapshotHeader,
-  ErrorCode,
-  messageCodec,
-  GrpcStatus,
-  type SavedSnapshotHeader,
-} from '@grove/wire';
+import { ErrorCode, GrpcStatus, type SavedSnapshotHeader, encodeMessage, decodeMessage } from '@grove/wire';
 import { readConfiguration } from '../configuration/configuration';
 import { SystemClock } from '../process/clock';
 import { FakeEngine } from '../testing/fake-engine.testkit';
@@ -19,7 +10,7 @@ import { ClientServer } from './client-server';
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const MIB = 1024 * 1024;
-const request = messageCodec.encode('SaveSnapshotRequest', {
+const request = encodeMessage('SaveSnapshotRequest', {
   call: {
     sessionId: 5,
     sessionSecret: Buffer.from('secret'),
@@ -103,20 +94,16 @@ describe('a response streamed in parts', () => {
   test('passes on the caller, forwards the parts unchanged and adds the version to the header', async () => {
     const parts: unknown[] = [];
     const stream = save(request);
-    stream.on('data', (part: Buffer) => parts.push(decodeSavedSnapshotPart(part)));
+    stream.on('data', (part: Buffer) => parts.push(decodeMessage('SaveSnapshotResponse', part)));
     const ended = new Promise((resolve) => stream.once('end', resolve));
     const { call, sink } = await saver();
     expect(call).toMatchObject({ sessionId: 5, caller: { identities: ['ip:127.0.0.1'] }, credentials: [{ scheme: 'digest' }] });
-    sink.send(encodeSavedSnapshotHeader(header));
-    sink.send(encodeSavedSnapshotChunk(Buffer.from('abcdef')));
-    sink.send(encodeSavedSnapshotEnd(1, 6));
+    sink.send(encodeMessage('SaveSnapshotResponse', { header }));
+    sink.send(encodeMessage('SaveSnapshotResponse', { chunk: Buffer.from('abcdef') }));
+    sink.send(encodeMessage('SaveSnapshotResponse', { end: { chunks: 1, bytes: 6 } }));
     sink.end(ErrorCode.OK, '');
     await ended;
-    expect(parts).toEqual([
-      { type: 'header', header: { ...header, version } },
-      { type: 'chunk', chunk: Buffer.from('abcdef') },
-      { type: 'end', chunks: 1, bytes: 6 },
-    ]);
+    expect(parts).toEqual([{ header: { ...header, version } }, { chunk: Buffer.from('abcdef') }, { end: { chunks: 1, bytes: 6 } }]);
   });
 
   test('ends with the error code on failure, and rejects a malformed request', async () => {
@@ -137,7 +124,7 @@ describe('a response streamed in parts', () => {
     stream.pause();
     const first = await saver();
     // Send more than the client, server and kernel can buffer.
-    for (let n = 0; n < 64; n += 1) first.sink.send(encodeSavedSnapshotChunk(Buffer.alloc(MIB)));
+    for (let n = 0; n < 64; n += 1) first.sink.send(encodeMessage('SaveSnapshotResponse', { chunk: Buffer.alloc(MIB) }));
     await new Promise((resolve) => setTimeout(resolve, 100));
     expect(first.sink.backlogBytes()).toBeGreaterThan(MIB);
     expect(first.isCancelled).toBe(false);

@@ -13,7 +13,7 @@ const Answer = { request: 2, files: 4, extensionNumbers: 5, services: 6, error: 
 
 function question(field: number, text: string): Buffer {
   const writer = new ByteWriter();
-  writer.presentStringField(field, text);
+  writer.stringField(field, text, true);
   return Buffer.from(writer.take());
 }
 const list = question(Question.listServices, '');

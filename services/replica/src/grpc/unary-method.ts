@@ -1,6 +1,7 @@
 import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
-import { ErrorCode, OperationField, operationSpecs, rpcNameOf } from '@grove/wire';
+import type { MethodName, Encodable, RequestOf, ResponseOf } from '@grove/wire';
+import { ErrorCode, OperationField, operationSpecs, rpcNameOf, encodeMessage, decodeMessage } from '@grove/wire';
 import { callFailure, type FailureDetails } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';
@@ -32,25 +33,27 @@ export interface UnaryRoute {
 /** The routes of one service, by method name. */
 export type UnaryRoutes = Readonly<Record<string, UnaryRoute>>;
 
-/** Creates a route that passes the decoded request to `handle`. If `decode` returns null, the call fails as malformed. */
-export function route<Request>(
-  decode: (bytes: Buffer) => Request | null,
-  handle: (request: Request, reply: UnaryReply, caller: Caller) => void,
-  bytesMax?: number,
-): UnaryRoute {
-  return {
-    bytesMax,
-    handle: (bytes, reply, caller) => {
-      const request = decode(bytes);
-      if (request === null) reply.malformed();
-      else handle(request, reply, caller);
-    },
-  };
+/** A reply that encodes the response of one method. */
+export interface Reply<M extends MethodName> extends UnaryReply {
+  readonly send: (response: Encodable<ResponseOf<M>>) => void;
+  /** A callback for the engine, which responds with its result or its refusal. */
+  readonly respond: (result: SessionResult<Encodable<ResponseOf<M>>>) => void;
 }
 
-/** Returns a callback for the engine that responds with the encoded result, or with the engine's refusal. */
-export function respond<Value>(reply: UnaryReply, encode: (value: Value) => Uint8Array): (result: SessionResult<Value>) => void {
-  return (result) => (result.ok ? reply.ok(encode(result.value)) : refuse(reply, result));
+export type Handler<M extends MethodName> = (request: RequestOf<M>, reply: Reply<M>, caller: Caller) => void;
+
+/** Creates routes that decode the request of each method, or fail the call as malformed. */
+export function routes(handlers: { readonly [M in MethodName]?: Handler<M> }, bytesMax?: number): UnaryRoutes {
+  const route = (method: MethodName, handler: Handler<MethodName>): UnaryRoute => ({
+    bytesMax,
+    handle: (bytes, reply, caller) => {
+      const request = decodeMessage(`${method}Request`, bytes);
+      const send = (response: object): void => reply.ok(encodeMessage(`${method}Response`, response));
+      if (request === null) reply.malformed();
+      else handler(request, { ...reply, send, respond: (result) => (result.ok ? send(result.value) : refuse(reply, result)) }, caller);
+    },
+  });
+  return Object.fromEntries(Object.entries(handlers).map(([method, handler]) => [method, route(method as MethodName, handler as never)]));
 }
 
 export function refuse(reply: UnaryReply, { code, message, retryAfterMs }: Refusal): void {

@@ -1,5 +1,6 @@
 import type { EngineApi, WatchSink } from '@grove/engine';
-import { decodeWatchRequest, ErrorCode, GrpcStatus, WatchEventTypeNumber, type WatchRequest } from '@grove/wire';
+import type { RequestOf } from '@grove/wire';
+import { ErrorCode, GrpcStatus, WatchEventTypeNumber, decodeMessage } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
@@ -13,7 +14,7 @@ const endGraceMs = 5_000;
 /** Implements the Watch RPC, which streams changes to any gRPC client. */
 export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
-    const request = decodeWatchRequest(bytes);
+    const request = decodeMessage('WatchRequest', bytes);
     const release = request === null ? null : limit.tryAcquire(call.caller);
     if (request !== null && release !== null) return new WatchStream(call, request, engine, metrics, release);
     const failure =
@@ -36,7 +37,7 @@ class WatchStream implements WatchSink {
 
   constructor(
     private readonly call: Call,
-    request: WatchRequest,
+    { call: options, ...request }: RequestOf<'Watch'>,
     engine: EngineApi,
     private readonly metrics: Metrics,
     private readonly closed: () => void,
@@ -45,27 +46,8 @@ class WatchStream implements WatchSink {
     this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call);
     metrics.watchStreams.inc();
-    this.watch = engine.openWatch(
-      {
-        path: request.path,
-        recursive: request.recursive,
-        startCursor: request.startCursor,
-        types: request.types.map((type) => WatchEventTypeNumber[type]),
-        minZxid: request.minZxid,
-        withData: request.withData ?? false,
-        withPreviousData: request.withPreviousData ?? false,
-        bookmarkIntervalMs: request.bookmarkIntervalMs ?? 0,
-        initialState: request.initialState ?? false,
-        maxDepth: request.maxDepth ?? 0,
-        linearizable: request.linearizable ?? false,
-        allowReadOnly: request.allowReadOnly ?? false,
-        sessionId: request.sessionId,
-        sessionSecret: request.sessionSecret,
-        caller: call.caller,
-        credentials: request.credentials ?? [],
-      },
-      this,
-    );
+    const types = request.types.map((type) => WatchEventTypeNumber[type]);
+    this.watch = engine.openWatch({ ...request, ...options, types, caller: call.caller }, this);
   }
 
   send(response: Uint8Array): void {

@@ -1,13 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EngineApi, MembershipCall, MissedEventsPort, PastStatesPort } from '@grove/engine';
+import type { Caller, EngineApi, MembershipCall, MissedEventsPort, PastStatesPort } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } from '@grove/wire';
-import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
-import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, type HistoryCall } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
+import type { CallOptions, ListChangesRequest, ReadAtRequest, DiffRequest, RestoreRequest, GetHistoryInfoRequest } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { processMemoryBytes } from '../configuration/process-memory';
 import { listDataCopies } from '../disk/data-copies';
-import { refuse, route, type UnaryReply, type UnaryRoute } from '../grpc/unary-method';
+import { refuse, routes, type Reply, type UnaryReply } from '../grpc/unary-method';
 import { dialedMembers } from '../peers/dial-peer';
 import { missedEventsPath } from '../peers/peer-protocol';
 import { callRelay } from '../peers/relay-call';
@@ -67,30 +66,24 @@ export class HistoryService {
   serve({ scopedEngine: engine, clients, peers }: Servers): void {
     this.engine = engine;
     peers.serveRelay(peerEventsHandler(this.deps, engine), missedEventsPath);
-    clients.addRoutes('grove.v1.HistoryService', {
-      GetHistoryInfo: route(decodeGetHistoryInfoRequest, ({ call, ...paths }, reply, caller) =>
-        this.getInfo(engine, { ...call, caller }, paths, reply),
-      ),
-      ListChanges: this.streaming(
-        engine,
-        'listChanges',
-        decodeListChangesRequest,
-        (request) => (run) => run({ type: 'listChanges', request }),
-      ),
-      ReadAt: this.streaming(engine, 'readAt', decodeReadAtRequest, (request) => (run) => run({ type: 'readAt', request })),
-      Diff: this.streaming(engine, 'diff', decodeDiffRequest, (request) => (run) => run({ type: 'diff', request })),
-      Restore: this.streaming(
-        engine,
-        'restore',
-        decodeRestoreRequest,
-        (request, call) => (run, access) => restoreResponses(engine, this.configuration.engine, request, call, run, access),
-      ),
-      PurgeHistory: route(decodePurgeHistoryRequest, ({ call }, reply, caller) =>
-        engine.purgeHistory({ ...call, caller }, (result) =>
-          result.ok ? this.confirmPurge(result.value.zxid, reply) : refuse(reply, result),
+    clients.addRoutes(
+      'grove.v1.HistoryService',
+      routes({
+        GetHistoryInfo: ({ call, ...paths }, reply, caller) => this.getInfo(engine, { ...call, caller }, paths, reply),
+        ListChanges: this.streaming<ListChangesRequest>(engine, 'listChanges', (request) => (run) => run({ type: 'listChanges', request })),
+        ReadAt: this.streaming<ReadAtRequest>(engine, 'readAt', (request) => (run) => run({ type: 'readAt', request })),
+        Diff: this.streaming<DiffRequest>(engine, 'diff', (request) => (run) => run({ type: 'diff', request })),
+        Restore: this.streaming<RestoreRequest>(
+          engine,
+          'restore',
+          (request, call) => (run, access) => restoreResponses(engine, this.configuration.engine, request, call, run, access),
         ),
-      ),
-    });
+        PurgeHistory: ({ call }, reply, caller) =>
+          engine.purgeHistory({ ...call, caller }, (result) =>
+            result.ok ? this.confirmPurge(result.value.zxid, reply) : refuse(reply, result),
+          ),
+      }),
+    );
   }
 
   /** Ends the remaining calls and the query process. Call this before the engine stops. */
@@ -101,28 +94,28 @@ export class HistoryService {
     await Promise.race([Promise.all([...this.calls].map(({ finished }) => finished)), pause(CLEANUP_MS, undefined, { ref: false })]);
   }
 
-  private confirmPurge(zxid: number, reply: UnaryReply): void {
+  private confirmPurge(zxid: number, reply: Reply<'PurgeHistory'>): void {
     const { dataDir, engine } = this.configuration;
     const copies = listDataCopies(dataDir).join(', ');
     const message = `the history was purged, but replica ${engine.replica} still has deleted data in ${copies}; delete that from its data directory`;
-    if (copies === '') reply.ok(encodePurgeHistoryResponse({ zxid }));
+    if (copies === '') reply.send({ zxid });
     else reply.failed({ code: ErrorCode.NOTEMPTY, message, zxid });
   }
 
   private getInfo(
     engine: EngineApi,
     call: MembershipCall,
-    { path, destination }: { path?: string; destination?: string },
-    reply: UnaryReply,
+    { path, destination }: GetHistoryInfoRequest,
+    reply: Reply<'GetHistoryInfo'>,
   ): void {
     const { history } = this.deps;
     let hidden = {};
     const respond = inActiveScope(() =>
-      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir), ...hidden })),
+      reply.send({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir), ...hidden }),
     );
     engine.admitHistoryCall(call, (result) => {
-      if (result.ok && path !== undefined) hidden = { mayHideZnodes: mayHideUnder(path, result.value.view) };
-      if (result.ok && path !== undefined && destination !== undefined)
+      if (result.ok && path !== '') hidden = { mayHideZnodes: mayHideUnder(path, result.value.view) };
+      if (result.ok && path !== '' && destination !== '')
         hidden = { ...hidden, liftedDenials: liftedDenials(path, destination, result.value.view) };
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else refuse(reply, result);
@@ -132,12 +125,14 @@ export class HistoryService {
   private streaming<Request extends { readonly path: string }>(
     engine: EngineApi,
     operation: string,
-    decode: (bytes: Uint8Array) => HistoryCall<Request> | null,
     responses: Responses<Request>,
-  ): UnaryRoute {
-    // Copy the request, because a view of a larger buffer must not be retained or sent to the query process.
-    const decodeCopy = (bytes: Uint8Array): HistoryCall<Request> | null => decode(new Uint8Array(bytes));
-    return route(decodeCopy, ({ request, call: options }, reply, caller) => {
+  ): (message: Request & { readonly call: CallOptions }, reply: UnaryReply, caller: Caller) => void {
+    return ({ call: options, ...fields }, reply, caller) => {
+      // Copy the cursor, because a view of a larger buffer must not be sent to the query process.
+      const request = {
+        ...fields,
+        ...('beforeCursor' in fields && { beforeCursor: new Uint8Array(fields.beforeCursor as Uint8Array) }),
+      } as unknown as Request;
       const call = { ...options, caller };
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
@@ -154,6 +149,6 @@ export class HistoryService {
         void query.finished.then(() => this.calls.delete(query));
         return query;
       }, request.path);
-    });
+    };
   }
 }

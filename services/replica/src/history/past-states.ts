@@ -1,6 +1,6 @@
 import type { PastStatesPort, PastZnodes, QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { ErrorCode, decodeReadAtResponse } from '@grove/wire';
+import { ErrorCode, decodeMessage } from '@grove/wire';
 import type { PastZnode, ReadAtRequest } from '@grove/wire';
 import { flushed } from './query-deps';
 import type { QueryDeps } from './query-deps';
@@ -35,7 +35,7 @@ async function collect(deps: QueryDeps, request: ReadAtRequest, view: QueryView,
   const znodes: PastZnode[] = [];
   let bytes = 0;
   for await (const part of deps.runner.run({ type: 'readAt', request }, view, signal)) {
-    const response = decodeReadAtResponse(part);
+    const response = decodeMessage('ReadAtResponse', part);
     if (response === null || (bytes > RESULT_BYTES_MAX && response.znodes.length > 0)) return 'unavailable';
     bytes += part.length;
     znodes.push(...response.znodes);

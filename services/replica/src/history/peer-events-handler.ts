@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ChangePosition, EngineApi } from '@grove/engine';
-import { decodeCursor, decodeReadMissedEventsRequest, encodeCursor, encodeReadMissedEventsResponse } from '@grove/wire';
+import { decodeCursor, encodeCursor, encodeMessage, decodeMessage } from '@grove/wire';
 import type { ReadMissedEventsRequest, ReadMissedEventsResponse } from '@grove/wire';
 import type { RelayHandler } from '../peers/peer-server';
 import { localEvents, retainedFrom } from './local-events';
@@ -22,11 +22,11 @@ const NOTHING: Result = { events: [], cursor: new Uint8Array(0), failure: '' };
 /** Handles PeerService.ReadMissedEvents. Like replication, it trusts the peer port: the dialer states the client's identities. */
 export function peerEventsHandler(deps: QueryDeps, engine: EngineApi): RelayHandler {
   return (bytes, send, reject) => {
-    const request = decodeReadMissedEventsRequest(bytes);
+    const request = decodeMessage('peer.ReadMissedEventsRequest', bytes);
     const after = request === null ? null : decodeCursor(request.cursor);
     const respond = (result: Result): void => {
       const zxid = retainedFrom(deps.history);
-      send(encodeReadMissedEventsResponse({ ...result, retainedFrom: zxid === Infinity ? 0 : zxid }));
+      send(encodeMessage('peer.ReadMissedEventsResponse', { ...result, retainedFrom: zxid === Infinity ? 0 : zxid }));
     };
     if (request?.recipientIncarnation !== engine.incarnation) reject('the request is malformed, or for a different replica');
     else if (request.watches.length === 0) respond(NOTHING);
@@ -37,7 +37,8 @@ export function peerEventsHandler(deps: QueryDeps, engine: EngineApi): RelayHand
 }
 
 async function read(deps: QueryDeps, engine: EngineApi, request: ReadMissedEventsRequest, after: ChangePosition): Promise<Result> {
-  const { watches, nowZxid, identities, policy } = request;
+  const { watches, nowZxid, identities } = request;
+  const policy = request.policy.length === 0 ? null : request.policy;
   const startMs = performance.now();
   const signal = AbortSignal.timeout(READ_TIMEOUT_MS);
   while (engine.status().appliedIndex < nowZxid) {

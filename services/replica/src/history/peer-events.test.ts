@@ -1,11 +1,4 @@
-import {
-  ErrorCode,
-  END_OF_ZXID,
-  decodeCursor,
-  decodeReadMissedEventsRequest,
-  encodeCursor,
-  encodeReadMissedEventsResponse,
-} from '@grove/wire';
+import { ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor, encodeMessage, decodeMessage } from '@grove/wire';
 import { PeerEvents } from './peer-events';
 
 const NOW_ZXID = 13;
@@ -24,9 +17,11 @@ async function eventsFrom(...fakes: FakePeer[]): Promise<number[]> {
       const { retainedFrom = 0, failsAfter = Infinity, state } = fakes[Number(address)] ?? {};
       if (state !== undefined)
         return state === 'hung' ? new Promise(() => undefined) : Promise.resolve({ kind: 'unreachable', reason: 'refused' });
-      const zxid = (decodeCursor(decodeReadMissedEventsRequest(bytes)?.cursor ?? new Uint8Array(0))?.zxid ?? 0) + 1;
+      const zxid = (decodeCursor(decodeMessage('peer.ReadMissedEventsRequest', bytes)?.cursor ?? new Uint8Array(0))?.zxid ?? 0) + 1;
       const cursor = zxid > failsAfter ? new Uint8Array(0) : encodeCursor(zxid, END_OF_ZXID);
-      return Promise.resolve(encodeReadMissedEventsResponse({ retainedFrom, events: [Uint8Array.of(zxid)], cursor, failure: '' }));
+      return Promise.resolve(
+        encodeMessage('peer.ReadMissedEventsResponse', { retainedFrom, events: [Uint8Array.of(zxid)], cursor, failure: '' }),
+      );
     },
   });
   const request = { watches: [], after: { zxid: 10, ordinal: END_OF_ZXID } };

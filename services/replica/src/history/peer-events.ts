@@ -1,14 +1,7 @@
 import { firstMissedZxid, type QueryView } from '@grove/engine';
 import { HistoryError, type MissedEvents, type MissedEventsRequest } from '@grove/history';
-import {
-  ErrorCode,
-  END_OF_ZXID,
-  decodeCursor,
-  decodeReadMissedEventsResponse,
-  encodeCursor,
-  encodeReadMissedEventsRequest,
-} from '@grove/wire';
-import type { ReadMissedEventsRequest, ReadMissedEventsResponse, RelayFailure } from '@grove/wire';
+import { ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor, encodeMessage, decodeMessage } from '@grove/wire';
+import type { ReadMissedEventsRequest, ReadMissedEventsResponse, RelayFailure, Encodable } from '@grove/wire';
 
 const PROBE_TIMEOUT_MS = 1_500;
 /** A peer's answer to a probe is reused for this long, so that many watches that resume at once share one probe. */
@@ -85,14 +78,12 @@ export class PeerEvents {
   }
 
   /** Never rejects. */
-  private async queryPeer(
-    peer: Peer,
-    query: Omit<ReadMissedEventsRequest, 'recipientIncarnation'>,
-    timeoutMs: number,
-  ): Promise<ReadMissedEventsResponse> {
+  private async queryPeer(peer: Peer, query: Encodable<ReadMissedEventsRequest>, timeoutMs: number): Promise<ReadMissedEventsResponse> {
     const failed = (failure: string): ReadMissedEventsResponse => ({ retainedFrom: 0, events: [], cursor: new Uint8Array(0), failure });
-    const request = encodeReadMissedEventsRequest({ ...query, recipientIncarnation: peer.incarnation });
+    const request = encodeMessage('peer.ReadMissedEventsRequest', { ...query, recipientIncarnation: peer.incarnation });
     const result = await this.deps.call(peer.peerAddress, request, timeoutMs).catch((error: unknown) => ({ reason: String(error) }));
-    return 'reason' in result ? failed(result.reason) : (decodeReadMissedEventsResponse(result) ?? failed('its response is malformed'));
+    return 'reason' in result
+      ? failed(result.reason)
+      : (decodeMessage('peer.ReadMissedEventsResponse', result) ?? failed('its response is malformed'));
   }
 }

@@ -4,19 +4,12 @@ import { HistoryError } from '@grove/history';
 import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
 import type { Answer, Diff, Limits, Request } from '@grove/subtree';
 import { PastAccess } from '@grove/tree';
-import {
-  ErrorCode,
-  UnrestoredSteps,
-  decodeDiffResponse,
-  decodeListChangesResponse,
-  decodeUnaryAnswer,
-  encodeOperation,
-  encodeRestoreResponse,
-} from '@grove/wire';
+import { ErrorCode, decodeUnaryAnswer, encodeOperation, encodeMessage, decodeMessage } from '@grove/wire';
 import type { ListChangesResponse, RestoreRequest } from '@grove/wire';
 import { mayHideUnder } from './hidden-paths';
 import type { RunQuery } from './query-call';
 import { findSplitMove } from './split-move';
+import { UnrestoredSteps } from './unrestored-steps';
 
 const CONCURRENT_WRITES = 64;
 const THROTTLED_MS_MAX = 10_000;
@@ -57,13 +50,13 @@ export async function* restoreResponses(
     sleep,
   });
   const diff: Diff = async function* (comparison) {
-    for await (const part of run({ type: 'diffForRestore', request: comparison })) yield decoded(decodeDiffResponse(part));
+    for await (const part of run({ type: 'diffForRestore', request: comparison })) yield decoded(decodeMessage('DiffResponse', part));
   };
   const crossingWrites = async function* (): AsyncGenerator<ListChangesResponse> {
     const { path, at, overwrite, deleteNewer, withoutDescendants } = request;
     if (at === null || !(overwrite || deleteNewer)) return;
     const period = { path, recursive: !withoutDescendants, from: at, to: null, withoutData: false };
-    for await (const part of run({ type: 'crossingWrites', request: period })) yield decoded(decodeListChangesResponse(part));
+    for await (const part of run({ type: 'crossingWrites', request: period })) yield decoded(decodeMessage('ListChangesResponse', part));
   };
   const access = view.policy === null ? null : new PastAccess(view.identities, view.policy);
   const hidesChildrenOf = (path: string): boolean => access?.hidesChildrenOf(path) === true;
@@ -74,7 +67,7 @@ export async function* restoreResponses(
     if (refusal !== null && !request.dryRun) throw new HistoryError(ErrorCode.INCOMPLETE, refusal);
     for await (const response of restoreHistory(cluster, diff, request, hidesChildrenOf)) {
       unrestored.add(response.steps);
-      yield encodeRestoreResponse(response);
+      yield encodeMessage('RestoreResponse', response);
     }
     if (refusal !== null) throw new HistoryError(ErrorCode.INCOMPLETE, refusal);
   } catch (error) {

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { historyQueries, openChangeSource } from '@grove/history';
 import type { HistoryQueries, QueryContext } from '@grove/history';
-import { encodeDiffResponse, encodeListChangesResponse, encodeReadAtResponse } from '@grove/wire';
+import { encodeMessage } from '@grove/wire';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import { openBlockSource } from './block-source';
 import { interruptible } from './interruptible-source';
@@ -76,17 +76,17 @@ async function* execute(
 async function* partsOf(queries: HistoryQueries, query: Query, context: QueryContext): AsyncGenerator<PartOf<Query['type']>> {
   switch (query.type) {
     case 'listChanges':
-      for await (const response of queries.listChanges(query.request, context)) yield encodeListChangesResponse(response);
+      for await (const response of queries.listChanges(query.request, context)) yield encodeMessage('ListChangesResponse', response);
       return;
     case 'crossingWrites':
-      for await (const response of queries.crossingWrites(query.request, context)) yield encodeListChangesResponse(response);
+      for await (const response of queries.crossingWrites(query.request, context)) yield encodeMessage('ListChangesResponse', response);
       return;
     case 'readAt':
-      for await (const response of queries.readAt(query.request, context)) yield encodeReadAtResponse(response);
+      for await (const response of queries.readAt(query.request, context)) yield encodeMessage('ReadAtResponse', response);
       return;
     case 'diff':
     case 'diffForRestore':
-      for await (const response of queries[query.type](query.request, context)) yield encodeDiffResponse(response);
+      for await (const response of queries[query.type](query.request, context)) yield encodeMessage('DiffResponse', response);
       return;
     case 'missedEvents':
       yield* queries.missedEvents(query.request, context);

@@ -1,4 +1,4 @@
-import { decodeUnaryResponse, decodeWatchResponse, encodeUnaryRequest, encodeWatchRequest, GrpcStatus } from '@grove/wire';
+import { decodeUnaryResponse, decodeWatchResponse, encodeUnaryRequest, GrpcStatus, encodeMessage } from '@grove/wire';
 import type { CallOptions, Operation, ResultOf, UnaryKind, WatchRequest } from '@grove/wire';
 import { asBuffer } from '../connections/as-buffer';
 import { clientServices, methodPath } from '../grpc/client-protocol';
@@ -46,11 +46,11 @@ export class MethodCaller {
    * @throws HttpError if the watch fails
    */
   async firstEvent(
-    watch: Pick<WatchRequest, 'path' | 'recursive' | 'types' | 'startCursor' | 'allowReadOnly'>,
+    { allowReadOnly, ...watch }: Pick<WatchRequest, 'path' | 'recursive' | 'types' | 'startCursor'> & { readonly allowReadOnly?: boolean },
     timeoutMs: number,
   ): Promise<void> {
     const hasEvent = (response: Uint8Array): boolean => decodeWatchResponse(response)?.events.length !== 0;
-    if (this.mayWait) await this.invoke('Watch', encodeWatchRequest({ ...withoutSession, ...watch }), hasEvent, timeoutMs);
+    if (this.mayWait) await this.invoke('Watch', encodeMessage('WatchRequest', { ...watch, call: { allowReadOnly } }), hasEvent, timeoutMs);
   }
 
   /** Ends the current wait for an event, and skips all later waits, because the client may have exited. */

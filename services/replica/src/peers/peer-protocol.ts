@@ -70,18 +70,13 @@ export function ignoreCall(): CallEvents {
  * The first message of every stream, which identifies the dialer. Its encoding is the same on all three channels and in the Identify
  * request and response.
  */
-export type PeerHello = Omit<WireHello, 'type'>;
+export type PeerHello = Pick<WireHello, 'replica' | 'cluster' | 'incarnation' | 'featureLevel'> & Partial<Omit<WireHello, 'type'>>;
 
-export function identityOf(hello: PeerHello): PeerIdentity {
-  const { incarnation, process = '', volumeAge = null, lineage, affiliation, featureLevelMin, joins = false } = hello;
-  return {
-    incarnation,
-    process,
-    volumeAge,
-    affiliation,
-    featureLevelMin,
-    ...(joins ? { lineage: null } : lineage !== undefined && { lineage }),
-  };
+export function identityOf(hello: WireHello): PeerIdentity {
+  const { incarnation, process, volumeAge, featureLevelMin, clusterUuid, memberIncarnations: incarnations } = hello;
+  const lineage = hello.joins ? null : { id: hello.lineageId, earlierIds: hello.earlierLineageIds };
+  const affiliation = incarnations.length === 0 ? undefined : { clusterUuid, incarnations };
+  return { incarnation, process, volumeAge, featureLevelMin, lineage, affiliation };
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {
@@ -89,7 +84,7 @@ export function encodeHello(hello: PeerHello): Uint8Array {
 }
 
 /** Returns null if the message is malformed or is not a hello. */
-export function decodeHello(message: Uint8Array): PeerHello | null {
+export function decodeHello(message: Uint8Array): WireHello | null {
   const decoded = decodeControl(message);
   return decoded?.type === 'hello' && decoded.process !== '' ? decoded : null;
 }

@@ -1,7 +1,7 @@
-import { RecipeService, type Result } from '@grove/recipe-service';
-import type { Caller } from '@grove/engine';
+import { RecipeService, holdRequestOf, type CallerAuth, type Result } from '@grove/recipe-service';
 import type { Metrics } from '@grove/telemetry';
-import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse, messageCodec, recipeMethods } from '@grove/wire';
+import type { RecipeMethod, MethodName, RequestOf } from '@grove/wire';
+import { ErrorCode, recipeMethods, encodeMessage, decodeMessage } from '@grove/wire';
 import { callFailure, type FailureDetails } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
@@ -14,50 +14,32 @@ export function recipesFeature({ configuration, clock, metrics, logger }: Core):
     serve: ({ engine, clients }) => {
       const holding = new RecipeService({ engine, clock });
       const limit = new StreamLimit(configuration.client.streamsMax, logger);
-      const add = <Request extends { readonly path: string }, Response>(name: string, method: BlockingMethod<Request, Response>): void =>
-        clients.addMethod('grove.v1.RecipeService', name, blockingMethod(name, method, metrics));
-      add('Hold', {
-        decode: decodeHoldRequest,
-        encode: encodeHoldResponse,
-        serve: (request, caller, reply) => holding.hold(request, { caller, credentials: request.credentials }, reply),
-      });
-      for (const name of recipeMethods) {
-        add(name, {
-          decode: (bytes) => messageCodec.decode(`${name}Request`, bytes),
-          encode: (response: object) => messageCodec.encode(`${name}Response`, response),
-          serve: (request, caller, reply) => holding.call(name, request, { caller, credentials: request.call.credentials }, reply),
-        });
-      }
+      const add = <M extends 'Hold' | RecipeMethod>(name: M, serve: Serve<M>): void =>
+        clients.addMethod('grove.v1.RecipeService', name, blockingMethod(name, serve, metrics));
+      add('Hold', (request, auth, reply) => holding.hold(holdRequestOf(request), auth, reply));
+      for (const name of recipeMethods) add(name, (request, auth, reply) => holding.call(name, request, auth, reply));
       clients.addMethod('grove.v1.RecipeService', 'FollowHolders', followMethod(holding, limit, metrics));
     },
   };
 }
 
-interface BlockingMethod<Request, Response> {
-  readonly decode: (bytes: Uint8Array) => Request | null;
-  readonly encode: (response: Response) => Uint8Array;
-  readonly serve: (request: Request, caller: Caller, reply: (result: Result<Response>) => void) => { cancel(): void };
-}
+type Serve<M extends MethodName> = (request: RequestOf<M>, auth: CallerAuth, reply: (result: Result<object>) => void) => { cancel(): void };
 
 /** Implements a unary RPC that stops when its caller disconnects. Its latency is not recorded, because that includes waiting for others. */
-function blockingMethod<Request extends { readonly path: string }, Response>(
-  name: string,
-  { decode, encode, serve }: BlockingMethod<Request, Response>,
-  metrics: Metrics,
-): Method {
+function blockingMethod<M extends 'Hold' | RecipeMethod>(name: M, serve: Serve<M>, metrics: Metrics): Method {
   return singleRequest((bytes, call, caller) => {
-    const request = decode(bytes);
+    const request: RequestOf<M> | null = decodeMessage(`${name}Request`, bytes);
     if (request === null) {
       fail(call, metrics, name, { code: ErrorCode.MARSHALLINGERROR, message: `malformed ${name} request` });
       return null;
     }
-    const served = serve(request, caller, (result) => {
+    const served = serve(request, { caller, credentials: request.call.credentials }, (result) => {
       if (!result.ok) {
         fail(call, metrics, name, { ...result, path: request.path, ...result.operation });
         return;
       }
       metrics.unaryCallsTotal.add(name, ErrorCode.OK);
-      call.write(encode(result.value));
+      call.write(encodeMessage(`${name}Response`, result.value));
       call.end();
     });
     return { onClose: () => served.cancel() };
@@ -66,7 +48,7 @@ function blockingMethod<Request extends { readonly path: string }, Response>(
 
 function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
-    const request = decodeFollowHoldersRequest(bytes);
+    const request = decodeMessage('FollowHoldersRequest', bytes);
     if (request === null) {
       fail(call, metrics, 'FollowHolders', { code: ErrorCode.MARSHALLINGERROR, message: 'malformed FollowHolders request' });
       return null;
@@ -78,7 +60,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
     }
     const count = (code: number): void => metrics.unaryCallsTotal.add('FollowHolders', code);
     const stream = new PartStream(call, count, (sink) =>
-      holding.follow(request, { caller: call.caller, credentials: request.credentials }, sink),
+      holding.follow(request, { caller: call.caller, credentials: request.call.credentials }, sink),
     );
     return {
       onClose: () => {

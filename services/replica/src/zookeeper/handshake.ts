@@ -1,10 +1,10 @@
+import type { SessionStarted } from '@grove/wire';
 import { ErrorCode, SessionRequestBuilder, closeOperation } from '@grove/wire';
 import { JuteReader, PASSWORD_BYTES, isDerivedPassword, readConnectRequest, writeConnectResponse } from '@grove/zookeeper-wire';
 import type { ConnectRequest, PacketStream } from '@grove/zookeeper-wire';
 import { inActiveScope } from '../process/fault-scope';
 import { logClampedTimeout } from '../process/misdirected-clients';
 import type { ZooKeeperConnection } from './connection';
-import type { StartedSession } from './reply-translation';
 
 /** Minimum time allowed for a session to start. It exceeds the time that a leaderless replica takes to enter read-only mode. */
 const SESSION_START_MS = 5_000;
@@ -86,7 +86,7 @@ export class Handshake {
     connection.disconnect();
   }
 
-  onStarted(session: StartedSession): void {
+  onStarted(session: SessionStarted): void {
     const { connection } = this;
     if (this.lastZxidSeen > session.zxid) return this.refuseAhead(session);
     connection.setTimer(undefined);
@@ -96,7 +96,7 @@ export class Handshake {
     connection.isReadOnly = session.readOnly;
     connection.sessionId = session.sessionId;
     connection.timeoutMs = session.timeoutMs;
-    if (session.secret.length === PASSWORD_BYTES) this.password = session.secret.slice();
+    if (session.sessionSecret.length === PASSWORD_BYTES) this.password = session.sessionSecret.slice();
     this.respond(session.timeoutMs, this.resumedId || BigInt(session.sessionId), this.password, session.readOnly);
     connection.statistics.sent(1);
     if (this.resumedId === 0n) logClampedTimeout(this.requestedTimeoutMs, session.timeoutMs);
@@ -133,7 +133,7 @@ export class Handshake {
    * Disconnects a client that has seen a newer zxid than this replica's, as ZooKeeper does, and closes its session. That zxid is from
    * another cluster, or from data that has since been lost.
    */
-  private refuseAhead(session: StartedSession): void {
+  private refuseAhead(session: SessionStarted): void {
     const { connection } = this;
     const { stream } = connection;
     connection.host.reportAhead?.(this.lastZxidSeen, connection.socket.remoteAddress ?? '');
@@ -143,7 +143,7 @@ export class Handshake {
     setImmediate(() => {
       const close = new SessionRequestBuilder();
       close.request(1, 0, 0, 0, closeOperation);
-      if (session.secret.length > 0) stream?.receive(close.take());
+      if (session.sessionSecret.length > 0) stream?.receive(close.take());
       stream?.disconnected();
     });
   }

@@ -261,7 +261,8 @@ test('the items of a frame are delivered in order', () => {
   const replies = new ReplyTranslation(
     new JuteWriter(),
     {
-      onStarted: ({ sessionId, timeoutMs, zxid, secret, readOnly }) => events.push([sessionId, timeoutMs, zxid, secret.length, readOnly]),
+      onStarted: ({ sessionId, timeoutMs, zxid, sessionSecret: secret, readOnly }) =>
+        events.push([sessionId, timeoutMs, zxid, secret.length, readOnly]),
       onAnswer: ({ id, zxid, code }) => events.push(['answer', id, zxid, code]),
       onPong: (id, zxid) => events.push(['pong', id, zxid]),
       onEnded: (code) => events.push(['ended', code]),

@@ -1,37 +1,19 @@
-import { ByteReader, ErrorCode, OperationField } from '@grove/wire';
+import type { SessionStarted } from '@grove/wire';
+import { ByteReader, ErrorCode, AnswerView, ItemView, ItemField, WatchEventView, codecs } from '@grove/wire';
 import { OpCode, SYNC_CONNECTED, Xid, writeBareReply, writeReplyHeader, zooKeeperErrorOf } from '@grove/zookeeper-wire';
 import type { JuteWriter } from '@grove/zookeeper-wire';
 import { ResultTranslation } from './result-translation';
 
-/** Protobuf wire types and keys (field number × 8 + wire type) of the grove.v1 messages decoded here. */
-const MESSAGE = 2;
-const FIRST_MESSAGE = (1 << 3) | MESSAGE;
-const SECOND_MESSAGE = (2 << 3) | MESSAGE;
-const ITEM = FIRST_MESSAGE;
+/** The protobuf key of `SessionResponse.items`. */
+const ITEM_KEY = (1 << 3) | 2;
 const PACKET_LENGTH_BYTES = 4;
-const ItemField = { started: 1, answer: 2, event: 3, pong: 4, ended: 6 } as const;
-const FIRST_RESULT = OperationField.create;
 
 /** The header of an engine response, and the position of its result in the frame. The same object is reused for every response. */
-export interface AnswerHead {
-  id: number;
-  zxid: number;
-  code: number;
-  resultStart: number;
-  resultEnd: number;
-}
-
-export interface StartedSession {
-  readonly sessionId: number;
-  readonly secret: Uint8Array;
-  readonly timeoutMs: number;
-  readonly zxid: number;
-  readonly readOnly: boolean;
-}
+export type AnswerHead = Pick<AnswerView, 'id' | 'zxid' | 'code' | 'resultField' | 'resultStart' | 'resultEnd'>;
 
 /** Receives the items of an engine frame in order. */
 export interface FrameListener {
-  onStarted(started: StartedSession): void;
+  onStarted(started: SessionStarted): void;
   /** Called for each response in the frame. The listener writes the ZooKeeper reply by calling `ReplyTranslation.reply`. */
   onAnswer(response: AnswerHead): void;
   onPong(id: number, zxid: number): void;
@@ -44,7 +26,9 @@ export interface FrameListener {
  */
 export class ReplyTranslation {
   private readonly reader = new ByteReader();
-  private readonly responseHead: AnswerHead = { id: 0, zxid: 0, code: 0, resultStart: 0, resultEnd: 0 };
+  private readonly item = new ItemView();
+  private readonly answer = new AnswerView();
+  private readonly event = new WatchEventView();
   private readonly results: ResultTranslation;
 
   constructor(
@@ -66,107 +50,30 @@ export class ReplyTranslation {
   /** Throws if the frame is malformed. That indicates a bug, because frames come from the local engine. */
   translate(frame: Uint8Array): void {
     const items = new ByteReader(frame);
-    while (items.next()) {
-      if (items.key !== ITEM) {
-        items.skip();
-        continue;
+    while (items.seek(ITEM_KEY)) {
+      const { itemField, itemStart, itemEnd } = this.item.read(this.reader.reset(frame, items.span(), items.position));
+      const reader = this.reader.reset(frame, itemStart, itemEnd);
+      // ZooKeeper's protocol has no equivalent of a bookmark.
+      if (itemField === ItemField.answer) this.listener.onAnswer(this.answer.read(reader));
+      else if (itemField === ItemField.event) this.notify(frame, this.event.read(reader));
+      else if (itemField === ItemField.started) this.listener.onStarted(codecs.SessionStarted.read(reader));
+      else if (itemField === ItemField.ended) this.listener.onEnded(codecs.SessionEnded.read(reader).code);
+      else if (itemField === ItemField.pong) {
+        const { id, zxid } = codecs.Pong.read(reader);
+        this.listener.onPong(id, zxid);
       }
-      const end = items.length() + items.position;
-      this.item(frame, items.position, end);
-      items.position = end;
     }
     if (items.failed) throw new Error('the engine sent a malformed SessionResponse');
   }
 
-  private item(frame: Uint8Array, start: number, end: number): void {
-    const reader = this.reader.reset(frame, start, end);
-    if (!reader.next()) return;
-    const field = reader.key >>> 3;
-    const outer = reader.enter();
-    switch (field) {
-      case ItemField.answer:
-        this.readResponse(reader);
-        break;
-      case ItemField.event:
-        this.event(reader);
-        break;
-      case ItemField.pong: {
-        let id = 0;
-        let zxid = 0;
-        while (reader.next()) {
-          if (reader.key === 1 << 3) id = reader.integer();
-          else if (reader.key === 2 << 3) zxid = reader.integer();
-          else reader.skip();
-        }
-        this.listener.onPong(id, zxid);
-        break;
-      }
-      case ItemField.started:
-        this.listener.onStarted(started(reader));
-        break;
-      case ItemField.ended: {
-        let code = 0;
-        while (reader.next()) {
-          if (reader.key === 1 << 3) code = reader.int32();
-          else reader.skip();
-        }
-        this.listener.onEnded(code);
-        break;
-      }
-      default:
-        // Skip bookmarks (notices that all events up to a zxid have been sent), because ZooKeeper's protocol has no equivalent.
-        reader.position = reader.end;
-    }
-    reader.leave(outer);
-  }
-
-  private readResponse(reader: ByteReader): void {
-    const { responseHead: answer } = this;
-    answer.id = 0;
-    answer.zxid = 0;
-    answer.code = 0;
-    answer.resultStart = 0;
-    answer.resultEnd = 0;
-    while (reader.next()) {
-      const { key } = reader;
-      if (key === 1 << 3) answer.id = reader.integer();
-      else if (key === 2 << 3) answer.zxid = reader.integer();
-      else if (key === 3 << 3) answer.code = reader.int32();
-      else if (key >>> 3 >= FIRST_RESULT && (key & 7) === MESSAGE) {
-        const length = reader.length();
-        answer.resultStart = reader.position;
-        reader.position += length;
-        answer.resultEnd = reader.position;
-      } else reader.skip();
-    }
-    const { end } = reader;
-    this.listener.onAnswer(answer);
-    reader.end = end;
-    reader.position = end;
-  }
-
-  private event(reader: ByteReader): void {
-    let type = 0;
-    let zxid = 0;
-    let pathStart = 0;
-    let pathEnd = 0;
-    while (reader.next()) {
-      if (reader.key === 1 << 3) type = reader.int32();
-      else if (reader.key === SECOND_MESSAGE) {
-        const length = reader.length();
-        pathStart = reader.position;
-        pathEnd = pathStart + length;
-        reader.position = pathEnd;
-      } else if (reader.key === 3 << 3) zxid = reader.integer();
-      else reader.skip();
-    }
+  private notify(frame: Uint8Array, { type, zxid, pathStart, pathEnd }: WatchEventView): void {
     const { writer } = this;
     const at = writer.beginPacket();
     writeReplyHeader(writer, Xid.notification, zxid, 0);
     // Grove and ZooKeeper use the same event type numbers.
     writer.int32(type);
     writer.int32(SYNC_CONNECTED);
-    writer.range(reader.buffer, pathStart, pathEnd);
+    writer.range(frame, pathStart, pathEnd);
     writer.endPacket(at);
   }
 
@@ -187,8 +94,7 @@ export class ReplyTranslation {
     const at = writer.beginPacket();
     // A failed multi reports errors per operation, so the reply header has no error code.
     writeReplyHeader(writer, xid, response.zxid, 0);
-    const reader = this.reader.reset(this.reader.buffer, response.resultStart, response.resultEnd);
-    this.results.write(reader, type, response.code !== 0, note);
+    this.results.write(this.reader.buffer, response, type, response.code !== 0, note);
     writer.endPacket(at);
     const bytesMax = type === OpCode.getData ? this.dataResponseBytesMax : this.responseBytesMax;
     if (writer.position - at - PACKET_LENGTH_BYTES <= bytesMax && !this.results.isIncomplete) return true;
@@ -200,23 +106,4 @@ export class ReplyTranslation {
     writeBareReply(writer, xid, response.zxid, isMulti ? ErrorCode.CONNECTIONLOSS : ErrorCode.MARSHALLINGERROR);
     return true;
   }
-}
-
-const NOTHING = new Uint8Array(0);
-
-function started(reader: ByteReader): StartedSession {
-  let sessionId = 0;
-  let secret: Uint8Array = NOTHING;
-  let timeoutMs = 0;
-  let zxid = 0;
-  let readOnly = false;
-  while (reader.next()) {
-    if (reader.key === 1 << 3) sessionId = reader.integer();
-    else if (reader.key === SECOND_MESSAGE) secret = reader.bytes();
-    else if (reader.key === 3 << 3) timeoutMs = reader.int32();
-    else if (reader.key === 6 << 3) zxid = reader.integer();
-    else if (reader.key === 8 << 3) readOnly = reader.boolean();
-    else reader.skip();
-  }
-  return { sessionId, secret, timeoutMs, zxid, readOnly };
 }

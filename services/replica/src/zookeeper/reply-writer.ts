@@ -1,10 +1,11 @@
+import type { SessionStarted } from '@grove/wire';
 import { ErrorCode } from '@grove/wire';
 import { OpCode, REPLY_HEADER_BYTES, STAT_BYTES, Xid, writeBareReply, writeReplyHeader, zooKeeperErrorOf } from '@grove/zookeeper-wire';
 import type { JuteWriter } from '@grove/zookeeper-wire';
 import type { ZooKeeperConnection } from './connection';
 import { UNDO } from './lock-guard';
 import { ReplySource } from './pending-replies';
-import { ReplyTranslation, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
+import { ReplyTranslation, type AnswerHead, type FrameListener } from './reply-translation';
 import { runReconfig } from './run-reconfig';
 
 /** Once this much output is buffered, it is flushed immediately instead of after the current input chunk has been processed. */
@@ -40,7 +41,7 @@ export class ReplyWriter implements FrameListener {
     if (!reader.isReading && reader.isBehind) reader.updateFlowControl();
   }
 
-  onStarted(session: StartedSession): void {
+  onStarted(session: SessionStarted): void {
     this.lastZxid = session.zxid;
     this.connection.handshake.onStarted(session);
     // The client may have pipelined requests after its connect request.

@@ -115,9 +115,9 @@ describe('requests', () => {
       },
     ],
     ['an exists', { type: 'exists', path: '/a', watch: true }, { type: 'exists', path: '/a', watch: true }],
-    ['a getData', { type: 'getData', path: '/grün', watch: false }, { type: 'getData', path: '/grün', watch: false }],
+    ['a getData', { type: 'getData', path: '/grün', watch: false }, { type: 'getData', path: '/grün' }],
     ['a getChildren', { type: 'getChildren', path: '/', watch: true }, { type: 'getChildren', path: '/', watch: true }],
-    ['a getChildren2', { type: 'getChildren2', path: '/', watch: false }, { type: 'getChildren', path: '/', watch: false }],
+    ['a getChildren2', { type: 'getChildren2', path: '/', watch: false }, { type: 'getChildren', path: '/' }],
     [
       'a setACL',
       { type: 'setAcl', path: '/a', acl: OPEN, version: 4 },

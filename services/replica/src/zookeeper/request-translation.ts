@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, NodeKindNumber } from '@grove/wire';
 import type { ByteWriter } from '@grove/wire';
 import {
   AclView,
@@ -27,7 +27,6 @@ const SetWatchesField = { relativeZxid: 1, lists: 2, asZooKeeper: 9 } as const;
 /** Field numbers shared by the operations that take a path and at most one other argument. */
 const PATH = 1;
 const SECOND = 2;
-const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as const;
 
 /** Maps ZooKeeper's AddWatchMode to Grove's WatchMode. */
 const WATCH_MODES: Readonly<Record<number, number>> = { [AddWatchMode.persistent]: 1, [AddWatchMode.persistentRecursive]: 2 };
@@ -156,7 +155,7 @@ export class RequestTranslation {
         const operation = writer.beginMessage(OperationField.setAcl);
         this.range(writer, SetAclField.path, view.path);
         this.acls(writer, SetAclField.acl);
-        if (view.version !== ANY_VERSION) writer.presentIntegerField(SetAclField.aversion, view.version);
+        if (view.version !== ANY_VERSION) writer.integerField(SetAclField.aversion, view.version, true);
         writer.endMessage(operation);
         return 0;
       }
@@ -233,7 +232,7 @@ export class RequestTranslation {
   private versioned(writer: ByteWriter, field: number): number {
     const operation = writer.beginMessage(field);
     this.range(writer, PATH, this.view.path);
-    if (this.view.version !== ANY_VERSION) writer.presentIntegerField(SECOND, this.view.version);
+    if (this.view.version !== ANY_VERSION) writer.integerField(SECOND, this.view.version, true);
     writer.endMessage(operation);
     return 0;
   }
@@ -244,7 +243,7 @@ export class RequestTranslation {
     const operation = writer.beginMessage(field);
     this.range(writer, SetDataField.path, view.path);
     this.range(writer, SetDataField.data, view.data);
-    if (view.version !== ANY_VERSION) writer.presentIntegerField(SetDataField.version, view.version);
+    if (view.version !== ANY_VERSION) writer.integerField(SetDataField.version, view.version, true);
     writer.booleanField(SetDataField.noData, view.data.isNull);
     writer.endMessage(operation);
     return 0;

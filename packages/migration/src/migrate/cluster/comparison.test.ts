@@ -84,9 +84,9 @@ test('a resumed import sends only the differences, in an order that the cluster 
   const sent: ImportChange[] = [];
   await reconcile(source, cluster, (change) => void sent.push(change), quietTerminal, neverAborted);
   expect(sent).toEqual([
-    ...['/old/child', '/owned', '/old'].map((path) => ({ type: 'deletedZnode', path })),
-    { type: 'closedSession', id: 1n },
-    { type: 'session', session: { id: 1n, timeoutMs: 2 } },
-    ...['/set', '/owned', '/new'].map((path) => ({ type: 'znode', znode: source.znode(path) })),
+    ...['/old/child', '/owned', '/old'].map((path) => ({ deletedPath: path })),
+    { closedSessionId: 1n },
+    { session: { id: 1n, timeoutMs: 2 } },
+    ...['/set', '/owned', '/new'].map((path) => ({ znode: source.znode(path) })),
   ]);
 });

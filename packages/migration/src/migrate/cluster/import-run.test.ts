@@ -12,6 +12,6 @@ test.each([
 ])('limits a batch of %s', async (_name, count, pathLength, sizes) => {
   const send = jest.spyOn(StateImporter.prototype, 'send').mockResolvedValue(1);
   const run = new ImportRun({ endpoints: ['127.0.0.1:1'] } as unknown as Context, new AbortController().signal);
-  await run.commit(Array.from({ length: count }, (): ImportChange => ({ type: 'deletedZnode', path: '/'.padEnd(pathLength, 'a') })));
+  await run.commit(Array.from({ length: count }, (): ImportChange => ({ deletedPath: '/'.padEnd(pathLength, 'a') })));
   expect(send.mock.calls.map(([{ changes }]) => changes.length).slice(-4)).toEqual(sizes);
 });

@@ -100,8 +100,8 @@ function explain(error: unknown): never {
 }
 
 function sizeOf(change: ImportChange): number {
-  if (change.type === 'deletedZnode') return CHANGE_BYTES + BYTES_PER_UNIT * change.path.length;
-  if (change.type !== 'znode') return CHANGE_BYTES;
+  if ('deletedPath' in change) return CHANGE_BYTES + BYTES_PER_UNIT * change.deletedPath.length;
+  if (!('znode' in change)) return CHANGE_BYTES;
   const { path, data, acl } = change.znode;
   let units = path.length;
   for (const { identity } of acl) units += identity.scheme.length + identity.id.length + 4;

@@ -22,12 +22,12 @@ export async function reconcile(
     return undefined;
   });
   // A longer path first, so that a znode has no children when it is deleted.
-  for (const path of [...deleted].sort((one, other) => other.length - one.length)) await emit({ type: 'deletedZnode', path });
-  for (const id of closed) await emit({ type: 'closedSession', id });
-  for (const session of missingFrom(cluster.sessions(), source.sessions())) await emit({ type: 'session', session });
+  for (const path of [...deleted].sort((one, other) => other.length - one.length)) await emit({ deletedPath: path });
+  for (const id of closed) await emit({ closedSessionId: id });
+  for (const session of missingFrom(cluster.sessions(), source.sessions())) await emit({ session });
   await eachZnode(source.znodes(), terminal.startProgress('importing znodes:', { total: source.size }), signal, (znode) => {
     const present = deleted.has(znode.path) ? null : cluster.znode(znode.path);
-    return present !== null && differingFields(znode, present).length === 0 ? undefined : emit({ type: 'znode', znode });
+    return present !== null && differingFields(znode, present).length === 0 ? undefined : emit({ znode });
   });
 }
 

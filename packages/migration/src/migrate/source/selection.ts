@@ -41,9 +41,9 @@ export class Selection implements Content {
   changes(changes: readonly ImportChange[]): readonly ImportChange[] {
     if (!this.dropsSessions) return changes;
     return changes.flatMap((change): ImportChange[] => {
-      if (change.type === 'session') return [];
+      if ('session' in change) return [];
       // The ephemeral znode may have replaced a znode that was imported.
-      return change.type === 'znode' && change.znode.kind === 'ephemeral' ? [{ type: 'deletedZnode', path: change.znode.path }] : [change];
+      return 'znode' in change && change.znode.kind === 'ephemeral' ? [{ deletedPath: change.znode.path }] : [change];
     });
   }
 

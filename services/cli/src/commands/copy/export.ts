@@ -4,7 +4,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import { readState, relativePath } from '@grove/subtree';
 import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
 import { POLICY_PATH } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/acl';
+import { isMasked } from '@grove/wire/dist/client/rights';
 import { fullPath } from '../../client/chroot';
 import { checkPath } from '../../client/context';
 import type { Context } from '../../client/context';

@@ -3,7 +3,7 @@ import type { Cluster, Step, Znode } from '@grove/subtree';
 import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
 import { Right, parentOf } from '@grove/wire';
 import type { Acl } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/acl';
+import { isMasked } from '@grove/wire/dist/client/rights';
 import type { Scan } from '../../files/scan-directory';
 import type { Surplus } from './surplus-znodes';
 

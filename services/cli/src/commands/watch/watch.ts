@@ -167,7 +167,7 @@ function jsonEvent({ type, path, zxid, cursor, ...values }: WatchEvent): object 
 }
 
 function valuesOf(event: WatchEvent, textOfValue: (data: Uint8Array) => string): string[] {
-  const value = (word: string, data: Uint8Array | undefined, isAbsent: true | undefined): string[] => {
+  const value = (word: string, data: Uint8Array | undefined, isAbsent: boolean | undefined): string[] => {
     if (isAbsent === true) return [`${word} (no longer held)`];
     return data === undefined ? [] : [`${word} ${textOfValue(data)}`];
   };

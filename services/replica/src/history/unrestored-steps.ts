@@ -1,4 +1,4 @@
-import type { RestoreStep } from './history-types';
+import type { RestoreStep } from '@grove/wire';
 
 /** Collects the steps that make a restore incomplete. */
 export class UnrestoredSteps {

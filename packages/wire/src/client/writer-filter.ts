@@ -1,4 +1,4 @@
-import type { Change } from './history-types';
+import type { Change } from '../generated/messages';
 
 /** Returns true if a change matches the `writer` of a ListChangesRequest. A digest identity matches with or without its redacted hash. */
 export function isWrittenBy({ sessionId, identities }: Pick<Change, 'sessionId' | 'identities'>, writer: string): boolean {
