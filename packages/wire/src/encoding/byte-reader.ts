@@ -1,8 +1,6 @@
 import { decodeUtf8 } from './utf8';
 
 const TWO_POW_28 = 0x10000000;
-/** Equals 2^53 / 2^28. A varint is too large to be a safe integer if the number formed by its bits 28 to 55 is at least this limit. */
-const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
 /** From this length in bytes, a Buffer decodes a string faster than `decodeUtf8` does. */
@@ -99,43 +97,23 @@ export class ByteReader {
 
   /** Reads an int64 or uint64. Fails if the value is outside ±(2^53 − 1). */
   integer(): number {
-    const buffer = this.buffer;
-    const end = this.end;
-    let position = this.position;
-    let byte = position < end ? (buffer[position++] ?? 0) : 0x100;
-    if (byte < 0x80) {
+    const { buffer } = this;
+    let { position } = this;
+    // Decode up to 49 bits in two halves that each fit in an int32. Reading past the end is harmless, because it is checked afterwards.
+    let byte = buffer[position++] ?? 0;
+    let value = byte & 0x7f;
+    for (let bits = 7; byte >= 0x80 && bits < 28; bits += 7) value |= ((byte = buffer[position++] ?? 0) & 0x7f) << bits;
+    if (byte >= 0x80) {
+      let high = 0;
+      for (let bits = 0; byte >= 0x80 && bits < 21; bits += 7) high |= ((byte = buffer[position++] ?? 0) & 0x7f) << bits;
+      value += high * TWO_POW_28;
+    }
+    if (byte < 0x80 && position <= this.end) {
       this.position = position;
-      return byte;
+      return value;
     }
-    let low = byte & 0x7f;
-    const second = position < end ? (buffer[position] ?? 0) : 0x100;
-    if (second < 0x80) {
-      this.position = position + 1;
-      return low | (second << 7);
-    }
-    let middle = 0;
-    let high = 0;
-    for (let count = 1; byte >= 0x80; count++) {
-      if (position >= end || count === 10) {
-        this.fail();
-        return 0;
-      }
-      byte = buffer[position++] ?? 0;
-      if (count < 4) low |= (byte & 0x7f) << (7 * count);
-      else if (count < 8) middle |= (byte & 0x7f) << (7 * (count - 4));
-      else high |= (byte & 0x7f) << (7 * (count - 8));
-    }
-    this.position = position;
-    // Only one bit of the tenth byte is part of a 64-bit value.
-    high &= 0xff;
-    if (high >= 0x80) {
-      const lowInverse = ~low & 0xfffffff;
-      const middleInverse = ~middle & 0xfffffff;
-      const value = -(lowInverse + middleInverse * TWO_POW_28 + 1);
-      if (high === 0xff && middleInverse < MIDDLE_LIMIT && Number.isSafeInteger(value)) return value;
-    } else if (high === 0 && middle < MIDDLE_LIMIT) {
-      return low + middle * TWO_POW_28;
-    }
+    const wide = this.roundedInteger();
+    if (Number.isSafeInteger(wide)) return wide;
     this.fail();
     return 0;
   }
