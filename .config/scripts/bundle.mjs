@@ -90,7 +90,15 @@ export async function bundleCli(outfile) {
   const { platform, target } = bundleOptions();
   const chunks = outputFiles.map(async ({ path, text }) => {
     /** @type {import('esbuild').TransformOptions} */
-    const options = { platform, target, format: 'cjs', supported: { 'dynamic-import': false }, banner: '"use strict";' };
+    const options = {
+      platform,
+      target,
+      format: 'cjs',
+      minifyWhitespace: true,
+      lineLimit: 100,
+      supported: { 'dynamic-import': false },
+      banner: '"use strict";',
+    };
     // A converted default import copies the module's exports, which would defeat the launcher's loading on first use.
     const lazy = text.replace(/^import (\w+) from ("node:child_process");$/gm, 'const $1 = require($2);');
     return { path, code: (await transform(keepSourceComments(lazy), options)).code };

@@ -13,7 +13,7 @@ Object.assign(fs, {
 });
 
 process.on('exit', () => {
-  const sources = chunks.flatMap((chunk) => readFileSync(chunk, 'utf8').match(/(?<=^\/\/! )\S+$/gm) ?? []);
+  const sources = chunks.flatMap((chunk) => readFileSync(chunk, 'utf8').match(/(?<=\/\/! )\S+$/gm) ?? []);
   const builtIn = /** @type {string[]} */ (Reflect.get(process, 'moduleLoadList')).map((name) => name.replace('NativeModule ', 'node:'));
   fs.writeFileSync(String(process.env.LOADED_MODULES), [...sources, ...Object.keys(require.cache), ...builtIn].join('\n'));
 });

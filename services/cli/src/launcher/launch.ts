@@ -7,10 +7,15 @@ import { lazyModule } from './lazy-module';
 /** Modules that are slow to load, and that most commands import without using them. grpc-js alone takes longer than Node.js's start. */
 const LOADED_ON_FIRST_USE = /^(@grpc\/grpc-js|node:(child_process|crypto|dns|https?|readline|tls))$/;
 
+/** Modules that nearly every command uses. */
+const LOADED_FIRST = ['node:fs/promises', 'node:os', 'node:timers/promises', 'node:tty'];
+
 const nodeRequire = createRequire(__filename);
 
 /** Runs the bundled CLI, whose chunks are in this file's directory. It replaces Node.js's module loader in order to use a code cache. */
 export function launch(): void {
+  // A changed flag invalidates the code cache of Node.js's own modules, which then take three times as long to load.
+  for (const name of LOADED_FIRST) nodeRequire(name);
   // V8 aborts the process if a garbage collection within a fast API call invalidates the calling code.
   setFlagsFromString('--no-turbo-fast-api-calls');
   const cache = new CodeCache(cacheFileFor(__dirname, process.env), __dirname);
