@@ -6,7 +6,7 @@
  * Workspace packages are bundled, because they are not published. @grpc/grpc-js remains a dependency, because callers pass in its
  * credential objects. So do @grpc/proto-loader and protobufjs, because grpc-js installs them anyway. Only the web console uses these two.
  */
-import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { bundleCli, bundleOptions, bundleReplica } from './bundle.mjs';
@@ -174,7 +174,9 @@ function writeJson(file, value) {
 }
 
 try {
-  await main();
+  // `npx grove` in a clone also runs `prepare`, every time, but needs only the CLI that `npm start` has built.
+  const isNpxInClone = process.env['npm_command'] === 'exec' && existsSync(join(root, 'services', 'cli', 'dist', 'grove.js'));
+  if (!isNpxInClone) await main();
 } catch (error) {
   if (!(error instanceof SetupError)) throw error;
   console.error(`grove: ${error.message}`);

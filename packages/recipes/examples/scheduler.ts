@@ -1,7 +1,7 @@
 /**
  * A job scheduler. Every process is a worker, and the elected leader also assigns the jobs. See docs/guides/examples.md.
  *
- * Usage: npx tsx scheduler.ts NAME
+ * Usage: node scheduler.ts NAME
  */
 import { basename } from 'node:path/posix';
 import { setTimeout as sleep } from 'node:timers/promises';
