@@ -1,5 +1,4 @@
-import { connectRecipes } from '@grove/recipes';
-import type { Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/recipes';
 import { until } from '../cluster/until';
 import { withClusters } from './clusters';
 import { cpuOf } from './measure';

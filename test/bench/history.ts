@@ -1,6 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import { connect, digestIdentity, Right } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { Right, connect, digestIdentity, type GroveClient } from '@grove/client';
 import { pause } from '../cluster/until';
 import { withBackgroundLoad } from './background-load';
 import { BACKGROUND_LOAD } from './client-impact';

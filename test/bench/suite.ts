@@ -1,6 +1,5 @@
 import type { GeneratorOptions } from './load/start-generator';
-import type { Row } from './report';
-import { shown } from './report';
+import { shown, type Row } from './report';
 import { spread } from './statistics';
 import type { TargetName } from './targets/target';
 

@@ -1,8 +1,7 @@
 import { SeededRandom } from '@grove/test-kit';
 import { performance } from 'node:perf_hooks';
-import { SnapshotLoader, Tree } from '@grove/tree';
+import { SnapshotLoader, Tree, type EntryView, type Origin, type Outcome, type SnapshotCursor } from '@grove/tree';
 import { EntryKind, OperationField } from '@grove/wire';
-import type { EntryView, Origin, Outcome, SnapshotCursor } from '@grove/tree';
 import { Figures, type Suite, type SuiteContext } from './suite';
 
 /**

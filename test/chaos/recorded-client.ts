@@ -1,5 +1,15 @@
-import { ErrorCode, GrpcTransport, SessionCore, defaultSessionOptions, nodeClock, nodeRandom } from '@grove/client';
-import type { Answer as WireAnswer, ClientTransport, SessionOptions, SessionWatchEvent } from '@grove/client';
+import {
+  ErrorCode,
+  GrpcTransport,
+  SessionCore,
+  defaultSessionOptions,
+  nodeClock,
+  nodeRandom,
+  type Answer as WireAnswer,
+  type ClientTransport,
+  type SessionOptions,
+  type SessionWatchEvent,
+} from '@grove/client';
 import { encodeOperation } from '@grove/wire';
 import { isWrite, type Operation, type OperationOf, type Outcome } from './checker/history';
 import { asBytes, asText, textOf } from './checker/text';

@@ -1,8 +1,15 @@
 import { Metadata, type Client } from '@grpc/grpc-js';
 import { ErrorCode, GroveError } from '@grove/client';
 import { asBuffer, identity, openChannel, toGroveError } from '@grove/client/dist/grpc-channel';
-import { REQUEST_ID_FORGOTTEN, decodeUnaryResponse, encodeUnaryRequest, isWrite, unaryKinds } from '@grove/wire';
-import type { CallOptions, UnaryKind } from '@grove/wire';
+import {
+  REQUEST_ID_FORGOTTEN,
+  decodeUnaryResponse,
+  encodeUnaryRequest,
+  isWrite,
+  unaryKinds,
+  type CallOptions,
+  type UnaryKind,
+} from '@grove/wire';
 import { UnaryClient, type SessionHandle } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
 import type { SeededRandom } from '@grove/test-kit';

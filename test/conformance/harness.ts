@@ -1,6 +1,14 @@
 import type { Caller, Credential, EngineApi, EngineOptions, SessionStream } from '@grove/engine';
-import { ByteReader, SessionRequestBuilder, decodeResult, operationTypeOf, visitSessionResponse } from '@grove/wire';
-import type { AnswerView, EventDetails, OperationResult } from '@grove/wire';
+import {
+  ByteReader,
+  SessionRequestBuilder,
+  decodeResult,
+  operationTypeOf,
+  visitSessionResponse,
+  type AnswerView,
+  type EventDetails,
+  type OperationResult,
+} from '@grove/wire';
 import { TestCluster } from '../../packages/engine/src/testing/test-cluster';
 import { codes, nameOf, type Code } from './codes';
 

@@ -1,5 +1,16 @@
-import { Raft, raftDefaults, stepTowards } from '@grove/raft';
-import type { Block, ClusterConfig, Effect, HardState, Input, Message, RaftOptions, ReplicaId } from '@grove/raft';
+import {
+  Raft,
+  raftDefaults,
+  stepTowards,
+  type Block,
+  type ClusterConfig,
+  type Effect,
+  type HardState,
+  type Input,
+  type Message,
+  type RaftOptions,
+  type ReplicaId,
+} from '@grove/raft';
 import { configOfIds } from '@grove/raft/dist/testing/cluster';
 import { testSealer } from '@grove/raft/dist/testing/sealer';
 import type { Bounds, LimitedEvent } from './bounds';

@@ -1,6 +1,5 @@
 import { Feature } from '@grove/tree';
-import { ReferenceTree } from '@grove/tree/dist/testing/reference-tree';
-import type { ReferenceAnswer, ReferenceChange, ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
+import { ReferenceTree, type ReferenceAnswer, type ReferenceChange, type ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
 import {
   EntryKind,
   ErrorCode,

@@ -1,6 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { headerText } from './backup-header';
-import type { BackupHeader } from './backup-header';
+import { headerText, type BackupHeader } from './backup-header';
 
 /**
  * The backup file format (see DESIGN.md): a first line, a JSON header, snapshot chunks and a last line. Both lines are fixed-length text,

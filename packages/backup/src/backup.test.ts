@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { SnapshotLoader } from '@grove/tree';
 import { TEST_LIMITS, TreeDriver } from '../../tree/src/testing/tree-driver';
-import { BackupError, openBackup, writeBackup } from './index';
-import type { BackupHeader } from './index';
+import { BackupError, openBackup, writeBackup, type BackupHeader } from './index';
 
 let directory: string;
 let file: string;

@@ -1,5 +1,4 @@
-import { open } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { crc32, inflateRaw } from 'node:zlib';
 import { BackupError } from './backup-error';
@@ -16,10 +15,11 @@ import {
   parseChunkHead,
   parseEnd,
   parseFirstLine,
+  type BackupEnd,
+  type ChunkHead,
+  type FirstLine,
 } from './backup-format';
-import type { BackupEnd, ChunkHead, FirstLine } from './backup-format';
-import { parseHeader } from './backup-header';
-import type { BackupHeader } from './backup-header';
+import { parseHeader, type BackupHeader } from './backup-header';
 
 const inflate = promisify(inflateRaw);
 

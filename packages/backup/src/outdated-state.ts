@@ -1,5 +1,4 @@
-import { SnapshotScanner } from '@grove/tree';
-import type { Tree } from '@grove/tree';
+import { SnapshotScanner, type Tree } from '@grove/tree';
 
 /** The root, /zookeeper, /zookeeper/config and /zookeeper/quota. */
 const BUILT_IN_ZNODES = 4;

@@ -2,8 +2,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupHeader } from './backup-header';
 import { PART_SUFFIX } from './atomic-file';
-import { openBackup } from './open-backup';
-import type { OpenedBackup } from './open-backup';
+import { openBackup, type OpenedBackup } from './open-backup';
 
 /** Matches the names that `backupName` generates. */
 const NAME = /-\d{8}T\d{6}Z-\d+\.backup$/;

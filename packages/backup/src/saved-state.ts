@@ -1,7 +1,14 @@
-import { UnsupportedSnapshotFormatError, SnapshotLoader } from '@grove/tree';
-import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
-import { ErrorCode, encodeOperation, decodeMessage, decodeUnaryAnswer } from '@grove/wire';
-import type { Acl, Operation, ResultOf, Stat } from '@grove/wire';
+import { SnapshotLoader, UnsupportedSnapshotFormatError, type ReadCaller, type ReadOutcome, type Tree } from '@grove/tree';
+import {
+  ErrorCode,
+  decodeMessage,
+  decodeUnaryAnswer,
+  encodeOperation,
+  type Acl,
+  type Operation,
+  type ResultOf,
+  type Stat,
+} from '@grove/wire';
 import { BackupError } from './backup-error';
 import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';

@@ -1,7 +1,6 @@
 import { promisify } from 'node:util';
 import { constants, crc32, deflateRaw } from 'node:zlib';
-import { CHUNK_HEAD_BYTES, ChunkKind, encodeBeginning, encodeChunkHead, encodeEnd } from './backup-format';
-import type { BackupEnd } from './backup-format';
+import { CHUNK_HEAD_BYTES, ChunkKind, encodeBeginning, encodeChunkHead, encodeEnd, type BackupEnd } from './backup-format';
 import type { BackupHeader } from './backup-header';
 import { AtomicFile } from './atomic-file';
 

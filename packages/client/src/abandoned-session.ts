@@ -1,8 +1,7 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { ErrorCode } from '@grove/wire';
 import { adminCall } from './admin-call';
-import { GroveError } from './session';
-import type { SessionCore } from './session';
+import { GroveError, type SessionCore } from './session';
 
 /** Closes a session whose stream has ended, with one unary call. Resolves if the session no longer exists. */
 export async function closeAbandonedSession(

@@ -1,6 +1,5 @@
 import { getEventListeners } from 'node:events';
-import { ErrorCode } from '@grove/wire';
-import type { Stat } from '@grove/wire';
+import { ErrorCode, type Stat } from '@grove/wire';
 import { GroveClient, SessionCore, defaultSessionOptions } from './index';
 import { FakeClock, FakeTransport } from './testing/fake-replica';
 

@@ -9,8 +9,9 @@ import {
   encodePolicy,
   encodeUtf8,
   policyMistakes,
+  type AccessPolicy,
+  type AccessUser,
 } from '@grove/wire';
-import type { AccessPolicy, AccessUser } from '@grove/wire';
 import type { GroveClient } from './client';
 import { GroveError } from './session';
 

@@ -1,6 +1,5 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ErrorCode } from '@grove/wire';
-import type { CallOptions } from '@grove/wire';
+import { ErrorCode, type CallOptions } from '@grove/wire';
 import { abortedWriteError } from './aborted-write';
 import { checkOptions, numberOf } from './argument-checks';
 import type { Auth } from './client-options';
@@ -10,12 +9,9 @@ import { unaryTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { brandError } from './session/error-brand';
-import { callUnary, wellFormed } from './stub-calls';
-import type { Replica } from './stub-calls';
-import { stubOf } from './stubs';
-import type { FieldsOf, Method, RequestOf, ResponseOf } from './stubs';
-import { channelCredentials } from './tls';
-import type { TlsOptions } from './tls';
+import { callUnary, wellFormed, type Replica } from './stub-calls';
+import { stubOf, type FieldsOf, type Method, type RequestOf, type ResponseOf } from './stubs';
+import { channelCredentials, type TlsOptions } from './tls';
 
 /** Options for calls that need no session. */
 export interface UnaryOptions {

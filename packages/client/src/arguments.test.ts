@@ -1,5 +1,4 @@
-import { changeMembers, connect } from './index';
-import type { GroveClient } from './index';
+import { changeMembers, connect, type GroveClient } from './index';
 import { FakeServer } from './testing/fake-server';
 
 type Untyped = Record<string, (...args: unknown[]) => unknown>;

@@ -1,5 +1,4 @@
-import { encodeOperation } from '@grove/wire';
-import type { Stat } from '@grove/wire';
+import { encodeOperation, type Stat } from '@grove/wire';
 import { GroveClient } from './client';
 import { nodeClock } from './node-clock';
 import { SessionCore, defaultSessionOptions, internalListener } from './session';

@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError, Right, anyone, connect, digestIdentity, ownAcl } from './index';
-import type { Child, GroveClient } from './index';
+import { ErrorCode, GroveError, Right, anyone, connect, digestIdentity, ownAcl, type Child, type GroveClient } from './index';
 import { FakeServer } from './testing/fake-server';
 
 const none = new Uint8Array(0);

@@ -1,9 +1,7 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, GroveError, MultiError, connect, serverInfo, status, watchStream } from './index';
-import type { GroveClient, WatchEvent } from './index';
+import { ErrorCode, GroveError, MultiError, connect, serverInfo, status, watchStream, type GroveClient, type WatchEvent } from './index';
 import { FakeServer } from './testing/fake-server';
 
 jest.useFakeTimers(eventLoopTime);

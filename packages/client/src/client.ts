@@ -1,32 +1,56 @@
-import { ErrorCode, decodeOperation, encodeOperation, isWrite } from '@grove/wire';
-import type {
-  Acl,
-  Identity,
-  MultiPartResult,
-  MultiReadPartResult,
-  Operation,
-  OperationResult,
-  OperationType,
-  QuotaUse,
-  ReadPart,
-  Stat,
-  WatcherType,
+import {
+  ErrorCode,
+  decodeOperation,
+  encodeOperation,
+  isWrite,
+  type Acl,
+  type Identity,
+  type MultiPartResult,
+  type MultiReadPartResult,
+  type Operation,
+  type OperationResult,
+  type OperationType,
+  type QuotaUse,
+  type ReadPart,
+  type Stat,
+  type WatcherType,
 } from '@grove/wire';
 import { closeAbandonedSession } from './abandoned-session';
 import { onAbort, pause } from './abort-listeners';
 import { checkFunction, checkOptions, isObjectLiteral } from './argument-checks';
-import type { AbortOptions, AddWatchOptions, Auth, ChildrenOptions, CloseOptions, CreateOptions, DeleteOptions } from './client-options';
-import type { FreshnessOptions, ClientPutOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions, SubtreeOptions } from './client-options';
-import type { UpdateOptions, VersionOption, WatchHandle } from './client-options';
-import { dataOf } from './data';
-import type { DataInput, MultiPartInput } from './data';
+import type {
+  AbortOptions,
+  AddWatchOptions,
+  Auth,
+  ChildrenOptions,
+  ClientPutOptions,
+  CloseOptions,
+  CreateOptions,
+  DeleteOptions,
+  FreshnessOptions,
+  QuotaLimits,
+  ReadOptions,
+  RemoveWatchesOptions,
+  SubtreeOptions,
+  UpdateOptions,
+  VersionOption,
+  WatchHandle,
+} from './client-options';
+import { dataOf, type DataInput, type MultiPartInput } from './data';
 import type { GrpcTransport } from './grpc-transport';
 import { GroveHistory } from './history/grove-history';
-import { HistoryCalls } from './history/history-calls';
-import type { HistoryConnection } from './history/history-calls';
+import { HistoryCalls, type HistoryConnection } from './history/history-calls';
 import { TIMER_MS_MAX } from './node-clock';
-import { advanceOperation, createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
-import type { OperationOf } from './operations';
+import {
+  advanceOperation,
+  createOperation,
+  deleteOperation,
+  multiOperation,
+  putOperation,
+  quotaOperation,
+  versionOf,
+  type OperationOf,
+} from './operations';
 import { checkReadParts, closeTypes, removeWatchesTypes } from './option-types';
 import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
 import { addPersistentWatch } from './persistent-watch';
@@ -34,14 +58,11 @@ import { RecipeCalls, type RecipeTransport } from './recipe-calls';
 import { RequestSender, noOptions, signalOf } from './request-sender';
 import { changed, created, deleted, done, found, listed, outcomesOf, read, stored } from './result-mappers';
 import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
-import { GroveError } from './session';
-import type { RequestCallback, SessionCore, SessionState, StateListener, WatchListener } from './session';
+import { GroveError, type RequestCallback, type SessionCore, type SessionState, type StateListener, type WatchListener } from './session';
 import { SessionAuth } from './session-auth';
 import { ANSWER_MS } from './admin-call';
-import { update } from './update';
-import type { Updater } from './update';
-import { watchStream } from './watch-stream';
-import type { WatchStream, WatchStreamOptions } from './watch-stream';
+import { update, type Updater } from './update';
+import { watchStream, type WatchStream, type WatchStreamOptions } from './watch-stream';
 
 const CLOSE_TIMEOUT_MS = 5_000;
 const CLOSE_CHECKS = 10;

@@ -1,12 +1,10 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { unlessAborted } from './abort-listeners';
 import { checkOptions } from './argument-checks';
-import { parseEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { parseEndpoints, type Endpoints } from './endpoints';
 import { greet } from './greeting';
 import { unaryTypes } from './option-types';
-import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
-import type { ExpectedCluster } from './session/cluster-mismatch-error';
+import { ClusterMismatchError, pinnedCluster, type ExpectedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
 import type { UnaryOptions } from './admin-call';
 

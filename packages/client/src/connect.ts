@@ -4,18 +4,15 @@ import { checkOptions } from './argument-checks';
 import { GroveClient } from './client';
 import type { Auth, ConnectOptions } from './client-options';
 import { checkEndpoints, waitAfter } from './cluster-check';
-import { watchForMistakes } from './endpoint-mistakes';
-import type { Target } from './endpoint-mistakes';
-import { splitEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { watchForMistakes, type Target } from './endpoint-mistakes';
+import { splitEndpoints, type Endpoints } from './endpoints';
 import { withEnvironment } from './environment';
 import { isKnownSupported } from './feature-level';
 import { GrpcTransport } from './grpc-transport';
 import { atAnyReplica, confirmLevel } from './membership';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
-import { GroveError, SessionCore, defaultSessionOptions } from './session';
-import type { SessionPorts } from './session';
+import { GroveError, SessionCore, defaultSessionOptions, type SessionPorts } from './session';
 import { channelCredentials } from './tls';
 
 /** Time allowed for closing the session after `connect` has failed. */

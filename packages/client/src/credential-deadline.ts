@@ -1,7 +1,5 @@
-import { ErrorCode } from '@grove/wire';
-import type { Credential } from '@grove/wire';
-import { credentialsOf } from './client-options';
-import type { Auth } from './client-options';
+import { ErrorCode, type Credential } from '@grove/wire';
+import { credentialsOf, type Auth } from './client-options';
 import { TIMER_MS_MAX } from './node-clock';
 import { GroveError } from './session';
 

@@ -1,5 +1,4 @@
-import { ErrorCode, connect, writeOnce } from './index';
-import type { DataInput, GroveClient } from './index';
+import { ErrorCode, connect, writeOnce, type DataInput, type GroveClient } from './index';
 import { bytesOf } from './data';
 import { FakeServer } from './testing/fake-server';
 

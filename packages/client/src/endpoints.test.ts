@@ -1,5 +1,4 @@
-import { parseEndpoints, splitEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { parseEndpoints, splitEndpoints, type Endpoints } from './endpoints';
 
 test('splits and trims a comma-separated string', () => {
   expect(parseEndpoints(' a:1, [::1]:2,')).toEqual(['a:1', '[::1]:2']);

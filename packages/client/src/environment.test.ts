@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { credentialsOf } from './client-options';
-import type { Auth, ConnectOptions } from './client-options';
+import { credentialsOf, type Auth, type ConnectOptions } from './client-options';
 import { connect } from './connect';
 import { withEnvironment } from './environment';
 import { examine } from './replica-calls';

@@ -1,8 +1,7 @@
 import { cleanSetting, isClusterId } from '@grove/wire';
 import type { Auth, ConnectOptions } from './client-options';
 import { authOfFile, parseAuth, tokenOfFile } from './credential-files';
-import { currentPems } from './tls-options';
-import type { TlsOptions } from './tls-options';
+import { currentPems, type TlsOptions } from './tls-options';
 import { DEFAULT_ENDPOINTS, splitCredentials } from './variables';
 
 /**

@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { ServerInfo } from '@grove/wire';
+import { ErrorCode, type ServerInfo } from '@grove/wire';
 import { GroveError } from './session';
 
 /** A cluster at a lower level may ignore a field that this library sends, such as the condition of a write. */

@@ -1,6 +1,5 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { decodeMessage } from '@grove/wire';
-import type { ServerInfo } from '@grove/wire';
+import { decodeMessage, type ServerInfo } from '@grove/wire';
 import { recordLevel } from './feature-level';
 import { methods, openChannel } from './grpc-channel';
 import { SessionStream, hostAndPort } from './session-stream';

@@ -1,14 +1,28 @@
-import { Client, Metadata, connectivityState, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
-import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc-js';
+import {
+  Client,
+  Metadata,
+  connectivityState,
+  credentials as grpcCredentials,
+  status as grpcStatus,
+  type ChannelCredentials,
+  type ClientOptions,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { lookupProblem } from '@grove/http2';
-import { ErrorTrailer, CLIENT_NAME_METADATA, CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
-import type { StatusDetails } from '@grove/wire';
+import {
+  CLIENT_NAME_METADATA,
+  CLUSTER_ID_METADATA,
+  ErrorCode,
+  ErrorTrailer,
+  decodeStatusDetails,
+  errorCodeOf,
+  type StatusDetails,
+} from '@grove/wire';
 import { clientNameHeader } from './client-name';
 import { hostnameOf, parseEndpoint } from './endpoints';
 import { resolverOptions } from './grpc-resolver';
-import { ClusterMismatchError } from './session/cluster-mismatch-error';
+import { ClusterMismatchError, type ExpectedCluster } from './session/cluster-mismatch-error';
 import type { Chroot } from './session/chroot';
-import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
 import type { SocketMeter } from './socket-meter';
 import { currentCredentials, sniNameFor } from './tls';

@@ -1,5 +1,13 @@
-import { Channel, InterceptingCall, Metadata, experimental, status } from '@grpc/grpc-js';
-import type { ChannelOptions, ClientOptions, Interceptor } from '@grpc/grpc-js';
+import {
+  Channel,
+  InterceptingCall,
+  Metadata,
+  experimental,
+  status,
+  type ChannelOptions,
+  type ClientOptions,
+  type Interceptor,
+} from '@grpc/grpc-js';
 import { demoteAddress, resolveHost } from '@grove/http2';
 import { hostnameOf } from './endpoints';
 

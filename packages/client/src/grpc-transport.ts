@@ -1,7 +1,5 @@
-import { dialOptions, resolveHost } from '@grove/http2';
-import type { HeaderField } from '@grove/http2';
-import { Metadata } from '@grpc/grpc-js';
-import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
+import { dialOptions, resolveHost, type HeaderField } from '@grove/http2';
+import { Metadata, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import { CLIENT_NAME_METADATA, CLUSTER_ID_METADATA } from '@grove/wire';
 import { clientNameHeader } from './client-name';
 import { asBuffer, identity, methods, openChannel, reasonOf, statusDetailsOf } from './grpc-channel';

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Right } from '@grove/wire';
-import type { Acl, Identity } from '@grove/wire';
+import { Right, type Acl, type Identity } from '@grove/wire';
 
 /** Common identities and ACLs. */
 

@@ -1,5 +1,4 @@
-import { ErrorCode, encodeMembershipChange } from '@grove/wire';
-import type { Credential, Membership, MembershipChange } from '@grove/wire';
+import { ErrorCode, encodeMembershipChange, type Credential, type Membership, type MembershipChange } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
 import type { MembershipOptions } from './admin-call';
@@ -7,8 +6,7 @@ import { checkOptions, numberOf } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { oncePerAddress, waitForAddress } from './endpoint-names';
-import { parseEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { parseEndpoints, type Endpoints } from './endpoints';
 import { withFailover } from './failover';
 import { FEATURE_LEVEL_MIN, levelTooLow } from './feature-level';
 import { connected, openChannel } from './grpc-channel';
@@ -16,8 +14,7 @@ import { membershipChangeTypes, unaryTypes } from './option-types';
 import { CONNECT_TIMEOUT_MS } from './probed-stream';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
-import { callUnary } from './stub-calls';
-import type { Replica } from './stub-calls';
+import { callUnary, type Replica } from './stub-calls';
 import { stubOf } from './stubs';
 import { channelCredentials } from './tls';
 

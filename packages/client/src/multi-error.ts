@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { MultiPartResult } from '@grove/wire';
+import { ErrorCode, type MultiPartResult } from '@grove/wire';
 import { GroveError } from './session';
 import { brandError } from './session/error-brand';
 

@@ -1,9 +1,7 @@
-import { ErrorCode } from '@grove/wire';
-import type { MultiPart, Operation, OperationType } from '@grove/wire';
+import { ErrorCode, type MultiPart, type Operation, type OperationType } from '@grove/wire';
 import { checkOptions, numberOf } from './argument-checks';
 import type { CreateOptions, DeleteOptions, ClientPutOptions, QuotaLimits, VersionOption } from './client-options';
-import { dataOf } from './data';
-import type { DataInput, MultiPartInput } from './data';
+import { dataOf, type DataInput, type MultiPartInput } from './data';
 import { checkDeleteOptions, checkPart, checkVersionedOptions, createTypes, putTypes, quotaTypes } from './option-types';
 import { GroveError } from './session';
 

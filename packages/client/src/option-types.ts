@@ -1,10 +1,30 @@
-import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber, isClusterId } from '@grove/wire';
-import type { Acl, MembershipChange, OperationType } from '@grove/wire';
-import { checkOptions, numberOf, oneOf, optionTypes } from './argument-checks';
-import type { OptionType, OptionTypes } from './argument-checks';
-import type { AbortOptions, CloseOptions, FreshnessOptions, ReadOptions, VersionOption } from './client-options';
-import type { AddWatchOptions, ChildrenOptions, ConnectOptions, CreateOptions, DeleteOptions } from './client-options';
-import type { ClientPutOptions, QuotaLimits, RemoveWatchesOptions, SubtreeOptions, UpdateOptions } from './client-options';
+import {
+  NodeKindNumber,
+  WatchEventTypeNumber,
+  WatcherTypeNumber,
+  isClusterId,
+  type Acl,
+  type MembershipChange,
+  type OperationType,
+} from '@grove/wire';
+import { checkOptions, numberOf, oneOf, optionTypes, type OptionType, type OptionTypes } from './argument-checks';
+import type {
+  AbortOptions,
+  AddWatchOptions,
+  ChildrenOptions,
+  ClientPutOptions,
+  CloseOptions,
+  ConnectOptions,
+  CreateOptions,
+  DeleteOptions,
+  FreshnessOptions,
+  QuotaLimits,
+  ReadOptions,
+  RemoveWatchesOptions,
+  SubtreeOptions,
+  UpdateOptions,
+  VersionOption,
+} from './client-options';
 import type { TlsOptions } from './tls-options';
 
 /** Maps each option in `Options` to the validator that checks its type at run time. */

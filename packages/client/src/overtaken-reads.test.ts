@@ -1,8 +1,6 @@
-import { ErrorCode } from '@grove/wire';
-import type { OperationResult, Stat } from '@grove/wire';
+import { ErrorCode, type OperationResult, type Stat } from '@grove/wire';
 import { GroveClient, ReadOvertakenError, SessionCore, defaultSessionOptions } from './index';
-import { FakeClock, FakeTransport } from './testing/fake-replica';
-import type { FakeConnection } from './testing/fake-replica';
+import { FakeClock, FakeTransport, type FakeConnection } from './testing/fake-replica';
 
 const times = { czxid: 5, mzxid: 5, pzxid: 5, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
 const stat: Stat = { ...times, kind: 'persistent', ownerSessionId: 0, ttlMs: 0, dataLength: 0, numChildren: 0 };

@@ -1,5 +1,4 @@
-import { childrenTokenUpTo } from '@grove/wire';
-import type { GetChildrenRequest, ResultOf } from '@grove/wire';
+import { childrenTokenUpTo, type GetChildrenRequest, type ResultOf } from '@grove/wire';
 import { checkOptions, numberOf } from './argument-checks';
 import type { ChildrenOptions, SubtreeOptions } from './client-options';
 import type { OperationOf } from './operations';

@@ -3,11 +3,9 @@ import { unlessAborted } from './abort-listeners';
 import { checkFunction, checkOptions, isObjectLiteral } from './argument-checks';
 import type { AddWatchOptions, WatchHandle } from './client-options';
 import { abortTypes, addWatchTypes } from './option-types';
-import { noOptions, signalOf } from './request-sender';
-import type { RequestSender } from './request-sender';
+import { noOptions, signalOf, type RequestSender } from './request-sender';
 import { done } from './result-mappers';
-import { GroveError } from './session';
-import type { PersistentListener, SessionCore, WatchListener } from './session';
+import { GroveError, type PersistentListener, type SessionCore, type WatchListener } from './session';
 
 /** Implements `GroveClient.addWatch`. */
 export async function addPersistentWatch(

@@ -5,8 +5,7 @@ import { connected, openChannel } from './grpc-channel';
 import { GroveError } from './session';
 import { unlessSilent } from './silence-probe';
 import { SocketMeter } from './socket-meter';
-import { callStream } from './stub-calls';
-import type { Replica, Stub } from './stub-calls';
+import { callStream, type Replica, type Stub } from './stub-calls';
 
 export const CONNECT_TIMEOUT_MS = 3_000;
 

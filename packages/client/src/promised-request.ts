@@ -1,12 +1,10 @@
-import { ErrorCode } from '@grove/wire';
-import type { OperationType, ResultOf } from '@grove/wire';
+import { ErrorCode, type OperationType, type ResultOf } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
 import type { ReadOptions } from './client-options';
 import { detachResult } from './data';
 import { MultiError } from './multi-error';
-import { GroveError, PendingRequest, ReadOvertakenError } from './session';
-import type { Answer, ResponseHandler, SessionCore } from './session';
+import { GroveError, PendingRequest, ReadOvertakenError, type Answer, type ResponseHandler, type SessionCore } from './session';
 
 /** Maps a response to the value returned to the caller. */
 export interface ResultMapper<Type extends OperationType, Value> {

@@ -1,10 +1,16 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ErrorCode, encodeMessage, decodeMessage } from '@grove/wire';
-import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeMessage,
+  encodeMessage,
+  type Encodable,
+  type RecipeMethod,
+  type RecipeRequest,
+  type RecipeResponse,
+} from '@grove/wire';
 import { UNAVAILABLE, finalErrors } from './failover';
 import { ReplicaPool } from './replica-pool';
-import { GroveError } from './session';
-import type { SessionCore } from './session';
+import { GroveError, type SessionCore } from './session';
 import { callUnary } from './stub-calls';
 import { encodedStub } from './stubs';
 

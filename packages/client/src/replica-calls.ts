@@ -1,6 +1,5 @@
 import type { Examination, HistoryInfo, Membership, ReplicaStatus, ServerInfo, SessionDetails, Traffic } from '@grove/wire';
-import { adminCall } from './admin-call';
-import type { Destination, MembershipOptions, UnaryOptions } from './admin-call';
+import { adminCall, type Destination, type MembershipOptions, type UnaryOptions } from './admin-call';
 import { checkOptions } from './argument-checks';
 import { initializeTypes, sessionsFilterTypes } from './option-types';
 

@@ -1,13 +1,10 @@
-import { ErrorCode, encodeOperationInto, isWrite } from '@grove/wire';
-import type { Operation, OperationType } from '@grove/wire';
+import { ErrorCode, encodeOperationInto, isWrite, type Operation, type OperationType } from '@grove/wire';
 import type { ReadOptions } from './client-options';
 import type { OperationOf } from './operations';
 import { checkRequestOptions } from './option-types';
-import { AbortableRequest, PromisedRequest } from './promised-request';
-import type { ResponseHook, ResultMapper } from './promised-request';
+import { AbortableRequest, PromisedRequest, type ResponseHook, type ResultMapper } from './promised-request';
 import { RequestedWatches } from './requested-watches';
-import { GroveError } from './session';
-import type { ResponseHandler, SessionCore, WatchListener } from './session';
+import { GroveError, type ResponseHandler, type SessionCore, type WatchListener } from './session';
 
 /** Shared placeholder for calls without options. */
 export const noOptions: ReadOptions = {};

@@ -1,5 +1,4 @@
-import { encodeOperation } from '@grove/wire';
-import type { WatcherType } from '@grove/wire';
+import { encodeOperation, type WatcherType } from '@grove/wire';
 import type { SessionCore } from './session';
 
 export type WatchType = Exclude<WatcherType, 'any'>;

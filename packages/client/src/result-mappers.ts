@@ -1,5 +1,12 @@
-import { ErrorCode } from '@grove/wire';
-import type { Child, MultiPartResult, MultiReadPartResult, OperationType, ResultOf, Stat } from '@grove/wire';
+import {
+  ErrorCode,
+  type Child,
+  type MultiPartResult,
+  type MultiReadPartResult,
+  type OperationType,
+  type ResultOf,
+  type Stat,
+} from '@grove/wire';
 import type { ResultMapper } from './promised-request';
 import type { ChildrenPage, DataResult, PartOutcome, PutResult } from './results';
 import { withAccessors } from './session/data-accessors';

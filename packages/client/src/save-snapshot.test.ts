@@ -1,7 +1,6 @@
 import { eventLoopTime } from '@grove/test-kit';
 import { saveSnapshot } from './save-snapshot';
-import { FakeServer } from './testing/fake-server';
-import type { FakeSnapshot } from './testing/fake-server';
+import { FakeServer, type FakeSnapshot } from './testing/fake-server';
 
 jest.useFakeTimers(eventLoopTime);
 

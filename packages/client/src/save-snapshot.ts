@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { SavedSnapshotHeader, SaveSnapshotResponse } from '@grove/wire';
+import { ErrorCode, type SaveSnapshotResponse, type SavedSnapshotHeader } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import type { UnaryOptions } from './admin-call';
 import { checkOptions } from './argument-checks';

@@ -1,12 +1,9 @@
 import { ErrorCode } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
-import { credentialBytes } from './client-options';
-import type { AbortOptions, Auth, AuthOptions, PasswordSource, TokenSource } from './client-options';
+import { credentialBytes, type AbortOptions, type Auth, type AuthOptions, type PasswordSource, type TokenSource } from './client-options';
 import type { GrpcTransport } from './grpc-transport';
-import { noOptions } from './request-sender';
-import type { RequestSender } from './request-sender';
-import { GroveError } from './session';
-import type { SessionCore } from './session';
+import { noOptions, type RequestSender } from './request-sender';
+import { GroveError, type SessionCore } from './session';
 import { renewToken } from './token-renewal';
 
 /** Authenticates a session, and renews its bearer token. */

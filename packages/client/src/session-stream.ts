@@ -1,8 +1,6 @@
-import { connect as connectTcp, isIP } from 'node:net';
-import type { LookupFunction, Socket } from 'node:net';
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { Connection, addressDemoter, dialOptions } from '@grove/http2';
-import type { ByteCall, CallEvents, HeaderField, Headers } from '@grove/http2';
+import { Connection, addressDemoter, dialOptions, type ByteCall, type CallEvents, type HeaderField, type Headers } from '@grove/http2';
 import { decodeStatusDetails } from '@grove/wire';
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECEIVE_BYTES_MAX, RECEIVE_WINDOW_BYTES, methods } from './grpc-channel';
 import type { ClientConnection, ConnectionEvents } from './session';

@@ -2,8 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import { GroveError } from './session';
 import { SilenceTimer } from './silence-timer';
 import type { SocketMeter } from './socket-meter';
-import { callUnary } from './stub-calls';
-import type { Replica } from './stub-calls';
+import { callUnary, type Replica } from './stub-calls';
 import { stubOf } from './stubs';
 
 const PROBE_AFTER_MS = 500;

@@ -1,11 +1,8 @@
-import { ErrorCode } from '@grove/wire';
-import type { ImportBatch } from '@grove/wire';
+import { ErrorCode, type ImportBatch } from '@grove/wire';
 import { abortedWriteError } from './aborted-write';
-import { ANSWER_MS } from './admin-call';
-import type { MembershipOptions } from './admin-call';
+import { ANSWER_MS, type MembershipOptions } from './admin-call';
 import { credentialsWithin } from './credential-deadline';
-import { parseEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { parseEndpoints, type Endpoints } from './endpoints';
 import { withFailover } from './failover';
 import { ReplicaPool } from './replica-pool';
 import { GroveError } from './session';

@@ -1,11 +1,18 @@
-import { credentials, status as grpcStatus } from '@grpc/grpc-js';
-import type { Client, ClientReadableStream, ClientUnaryCall, GrpcObject } from '@grpc/grpc-js';
-import type { MethodDefinition, ServiceClientConstructor, ServiceError } from '@grpc/grpc-js';
+import {
+  credentials,
+  status as grpcStatus,
+  type Client,
+  type ClientReadableStream,
+  type ClientUnaryCall,
+  type GrpcObject,
+  type MethodDefinition,
+  type ServiceClientConstructor,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { ErrorCode, ErrorTrailer } from '@grove/wire';
 import { onAbort, unlessAborted } from './abort-listeners';
 import { TRANSIENT, UNAVAILABLE, finalErrors } from './failover';
-import { metadataFor, toGroveError } from './grpc-channel';
-import type { CallTarget } from './grpc-channel';
+import { metadataFor, toGroveError, type CallTarget } from './grpc-channel';
 import { GroveError } from './session/grove-error';
 
 /** Makes one call to one replica through a stub from `loadPackageDefinition`, and reports its failure as a GroveError. */

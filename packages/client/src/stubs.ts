@@ -1,10 +1,18 @@
-import { loadPackageDefinition } from '@grpc/grpc-js';
-import type { MethodDefinition } from '@grpc/grpc-js';
-import { decodeMessage, encodeMembershipChange, encodeMessage, methods } from '@grove/wire';
-import type { CallOptions, Encodable, MembershipChange, MethodName, RequestOf as MessageOf, ResponseOf } from '@grove/wire';
+import { loadPackageDefinition, type MethodDefinition } from '@grpc/grpc-js';
+import {
+  decodeMessage,
+  encodeMembershipChange,
+  encodeMessage,
+  methods,
+  type CallOptions,
+  type Encodable,
+  type MembershipChange,
+  type MethodName,
+  type RequestOf as MessageOf,
+  type ResponseOf,
+} from '@grove/wire';
 import { asBuffer } from './grpc-channel';
-import { MALFORMED, stubIn } from './stub-calls';
-import type { Stub } from './stub-calls';
+import { MALFORMED, stubIn, type Stub } from './stub-calls';
 
 /**
  * The stubs of the administrative RPCs. Their package definition uses the codecs that the build generates from proto/, because an

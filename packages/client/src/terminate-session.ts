@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '@grove/wire';
 import { checkOptions } from './argument-checks';
-import { adminCall } from './admin-call';
-import type { MembershipOptions } from './admin-call';
+import { adminCall, type MembershipOptions } from './admin-call';
 import { terminateTypes } from './option-types';
 import { GroveError } from './session';
 

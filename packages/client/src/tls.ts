@@ -1,14 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
-import type { ConnectionOptions, PeerCertificate } from 'node:tls';
-import { credentials as grpcCredentials } from '@grpc/grpc-js';
-import type { ChannelCredentials } from '@grpc/grpc-js';
+import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
+import { credentials as grpcCredentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { allowsKeyUsage } from '@grove/http2';
 import { checkOptions } from './argument-checks';
 import { tlsTypes } from './option-types';
-import { currentPems } from './tls-options';
-import type { TlsOptions } from './tls-options';
+import { currentPems, type TlsOptions } from './tls-options';
 
 export type { TlsOptions };
 

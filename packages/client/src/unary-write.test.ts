@@ -1,5 +1,4 @@
-import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
-import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
+import { Metadata, Server, ServerCredentials, status, type ServerUnaryCall, type StatusObject, type sendUnaryData } from '@grpc/grpc-js';
 import { eventLoopTime } from '@grove/test-kit';
 import { ErrorCode, ErrorTrailer, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
 import { asBuffer, identity, methods } from './grpc-channel';

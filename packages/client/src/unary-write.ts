@@ -1,15 +1,22 @@
 import { randomBytes } from 'node:crypto';
-import { ErrorCode, decodeUnaryResponse, encodeUnaryRequest, isTransient, rpcNameOf } from '@grove/wire';
-import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeUnaryResponse,
+  encodeUnaryRequest,
+  isTransient,
+  rpcNameOf,
+  type Credential,
+  type Operation,
+  type OperationResult,
+  type UnaryKind,
+} from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
 import { checkOptions } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
-import { dataOf } from './data';
-import type { MultiPartInput, WithDataInput } from './data';
+import { dataOf, type MultiPartInput, type WithDataInput } from './data';
 import { findMistakes, isPeerPort } from './endpoint-mistakes';
-import { splitEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { splitEndpoints, type Endpoints } from './endpoints';
 import { finalErrors } from './failover';
 import { isKnownSupported, recordLevel } from './feature-level';
 import { connected, openChannel } from './grpc-channel';
@@ -20,8 +27,7 @@ import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { unlessSilent } from './silence-probe';
 import { SocketMeter } from './socket-meter';
-import { callUnary } from './stub-calls';
-import type { Replica } from './stub-calls';
+import { callUnary, type Replica } from './stub-calls';
 import { encodedStub, stubOf } from './stubs';
 import { channelCredentials } from './tls';
 import { namingBadField } from './write-fields';

@@ -2,11 +2,9 @@ import { ErrorCode } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { checkFunction, checkOptions } from './argument-checks';
 import type { ClientPutOptions, ReadOptions, UpdateOptions } from './client-options';
-import { bytesOf } from './data';
-import type { DataInput } from './data';
+import { bytesOf, type DataInput } from './data';
 import { updateTypes } from './option-types';
-import { signalOf } from './request-sender';
-import type { RequestSender } from './request-sender';
+import { signalOf, type RequestSender } from './request-sender';
 import type { DataResult, PutResult, UpdateResult } from './results';
 import { GroveError, withAccessors } from './session';
 

@@ -1,21 +1,24 @@
 import type { ChannelCredentials, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeMessage } from '@grove/wire';
-import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
+import {
+  ErrorCode,
+  clusterIdOf,
+  decodeWatchResponse,
+  encodeMessage,
+  type Credential,
+  type WatchEvent,
+  type WatchEventType,
+} from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { checkOptions } from './argument-checks';
-import { isRenewable } from './client-options';
-import type { Auth } from './client-options';
+import { isRenewable, type Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { isPeerPort, watchForMistakes } from './endpoint-mistakes';
-import { splitEndpoints } from './endpoints';
-import type { Endpoints } from './endpoints';
+import { splitEndpoints, type Endpoints } from './endpoints';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
 import type { StreamEvent } from './results';
-import { GroveError } from './session';
-import type { Chroot } from './session';
-import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
-import type { ExpectedCluster } from './session/cluster-mismatch-error';
+import { GroveError, type Chroot } from './session';
+import { ClusterMismatchError, pinnedCluster, type ExpectedCluster } from './session/cluster-mismatch-error';
 import { withEventAccessors } from './session/data-accessors';
 import { EndpointRotation } from './session/endpoint-rotation';
 import { ForeignStreak } from './session/foreign-streak';
@@ -25,8 +28,7 @@ import { watchStreamTypes } from './option-types';
 import { probe } from './silence-probe';
 import { SilenceTimer } from './silence-timer';
 import { SocketMeter } from './socket-meter';
-import { channelCredentials } from './tls';
-import type { TlsOptions } from './tls';
+import { channelCredentials, type TlsOptions } from './tls';
 import { serverInfo } from './replica-calls';
 
 /** Half of the 3 s of P13, because a replica can be behind for 1.45 s before it freezes. Replicas send at most two heartbeats per second. */

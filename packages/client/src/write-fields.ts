@@ -1,6 +1,5 @@
 import { NodeKindNumber } from '@grove/wire';
-import { oneOf, optionTypes } from './argument-checks';
-import type { OptionType } from './argument-checks';
+import { oneOf, optionTypes, type OptionType } from './argument-checks';
 
 const { list, int32, number } = optionTypes;
 const fieldOf = (value: unknown, name: string): unknown => (Object(value) as Readonly<Record<string, unknown>>)[name];

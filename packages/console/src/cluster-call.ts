@@ -1,10 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { stubIn } from '@grove/client/dist/stub-calls';
-import type { Stub } from '@grove/client/dist/stub-calls';
-import { stubOf } from '@grove/client/dist/stubs';
-import type { Method } from '@grove/client/dist/stubs';
-import { isWrite, rpcNameOf, unaryKinds } from '@grove/wire';
-import type { Credential } from '@grove/wire';
+import { stubIn, type Stub } from '@grove/client/dist/stub-calls';
+import { stubOf, type Method } from '@grove/client/dist/stubs';
+import { isWrite, rpcNameOf, unaryKinds, type Credential } from '@grove/wire';
 
 /** An RPC from the page. */
 export interface ClusterCall {

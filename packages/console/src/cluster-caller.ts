@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
-import { ErrorCode, GroveError, RelayError } from '@grove/client';
-import type { Auth, TlsOptions } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, type Auth, type TlsOptions } from '@grove/client';
 import { relay } from '@grove/client/dist/admin-call';
 import { credentialsOf } from '@grove/client/dist/client-options';
 import { UNAVAILABLE, isReplicaFailure, withFailover } from '@grove/client/dist/failover';
@@ -8,13 +7,10 @@ import { connected } from '@grove/client/dist/grpc-channel';
 import { CONNECT_TIMEOUT_MS, probedStream } from '@grove/client/dist/probed-stream';
 import { ReplicaPool } from '@grove/client/dist/replica-pool';
 import { pinnedCluster } from '@grove/client/dist/session/cluster-mismatch-error';
-import { callUnary } from '@grove/client/dist/stub-calls';
-import type { Replica } from '@grove/client/dist/stub-calls';
-import { stubOf } from '@grove/client/dist/stubs';
-import type { Method, RequestOf } from '@grove/client/dist/stubs';
+import { callUnary, type Replica } from '@grove/client/dist/stub-calls';
+import { stubOf, type Method, type RequestOf } from '@grove/client/dist/stubs';
 import { channelCredentials } from '@grove/client/dist/tls';
-import { prepare } from './cluster-call';
-import type { ClusterCall, PreparedCall } from './cluster-call';
+import { prepare, type ClusterCall, type PreparedCall } from './cluster-call';
 
 /** Response timeout for retryable calls, after which the next replica is tried. */
 const responseTimeoutMs = 3_000;

@@ -5,8 +5,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import { isReplicaFailure } from '@grove/client/dist/failover';
 import { grpcStatusOf } from '@grove/wire';
 import type { ClusterCall, PreparedCall } from './cluster-call';
-import { ClusterCaller } from './cluster-caller';
-import type { ClusterOptions } from './cluster-caller';
+import { ClusterCaller, type ClusterOptions } from './cluster-caller';
 import { sendError } from './error-response';
 import { MemberRouter } from './member-router';
 

@@ -1,7 +1,6 @@
 import { request } from 'node:http';
 import { Metadata } from '@grpc/grpc-js';
-import { ErrorCode, ErrorTrailer, encodeMessage } from '@grove/wire';
-import type { ClusterMember, RelayResponse } from '@grove/wire';
+import { ErrorCode, ErrorTrailer, encodeMessage, type ClusterMember, type RelayResponse } from '@grove/wire';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
 import { FakeReplica, answers, disconnects, fails, type Reply, type Respond } from './replicas.testkit';
 

@@ -1,9 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, RelayError } from '@grove/client';
-import type { ClusterMember, Membership } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, type ClusterMember, type Membership } from '@grove/client';
 import { isReplicaFailure } from '@grove/client/dist/failover';
-import { relayedMethods } from './cluster-call';
-import type { PreparedCall } from './cluster-call';
+import { relayedMethods, type PreparedCall } from './cluster-call';
 import type { ClusterCaller } from './cluster-caller';
 
 /** Refresh interval for the member list. */

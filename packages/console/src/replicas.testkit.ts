@@ -1,5 +1,12 @@
-import { Metadata, Server, ServerCredentials, status as grpcStatus } from '@grpc/grpc-js';
-import type { GrpcObject, ServerWritableStream, ServiceClientConstructor } from '@grpc/grpc-js';
+import {
+  Metadata,
+  Server,
+  ServerCredentials,
+  status as grpcStatus,
+  type GrpcObject,
+  type ServerWritableStream,
+  type ServiceClientConstructor,
+} from '@grpc/grpc-js';
 import { ErrorTrailer, encodeStatusDetails, errorName, grpcStatusOf, isTransient } from '@grove/wire';
 import { jsonStubs } from './json-stubs';
 

@@ -1,5 +1,4 @@
-import { findEarlierDeletions } from './deletion-burst';
-import type { BurstChange, ChangeReader } from './deletion-burst';
+import { findEarlierDeletions, type BurstChange, type ChangeReader } from './deletion-burst';
 
 const types = { '+': 'created', '-': 'deleted', '=': 'dataChanged' } as const;
 

@@ -1,5 +1,4 @@
-import { votersOf } from '@grove/raft';
-import type { ClusterConfig, Input, Raft, ReplicaId } from '@grove/raft';
+import { votersOf, type ClusterConfig, type Input, type Raft, type ReplicaId } from '@grove/raft';
 import type { LogStore } from '@grove/storage';
 import type { Tree, WatchTable } from '@grove/tree';
 import { SavedSnapshots } from './administration/saved-snapshots';

@@ -1,5 +1,4 @@
-import { ErrorCode, decodeWatchResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { MultiPart, WatchResponse } from '@grove/wire';
+import { ErrorCode, decodeWatchResponse, encodeOperation, encodeUtf8, type MultiPart, type WatchResponse } from '@grove/wire';
 import { TestClient, create } from './testing/test-client';
 import { TestCluster } from './testing/test-cluster';
 

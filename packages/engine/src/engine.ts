@@ -1,12 +1,20 @@
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import type { Tree } from '@grove/tree';
-import { ErrorCode, SessionResponseBuilder, decodeControl } from '@grove/wire';
-import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
+import {
+  ErrorCode,
+  SessionResponseBuilder,
+  decodeControl,
+  type Affiliation,
+  type ImportBatch,
+  type ImportPhase,
+  type Lineage,
+  type Membership,
+  type MembershipChange,
+} from '@grove/wire';
 import { BackupFeed } from './administration/backup-feed';
 import { Diagnosis } from './administration/diagnosis';
 import { admitHistoryCall } from './administration/history-calls';
-import { EMPTY_INSPECTION, inspect } from './administration/inspection';
-import type { Inspection } from './administration/inspection';
+import { EMPTY_INSPECTION, inspect, type Inspection } from './administration/inspection';
 import { transferLeadership } from './administration/leader-transfer';
 import { purgeHistory } from './administration/purge-call';
 import { DISK_FULL, memberStatus, startingStatus } from './administration/status';
@@ -41,8 +49,7 @@ import { RETRY_AFTER_MS } from './reads/lease';
 import { REMOVED } from './replica/client-eviction';
 import { failedAnswer } from './responses/failed-answer';
 import { Snapshots } from './snapshots/snapshots';
-import { recover } from './startup/startup';
-import type { Recovered } from './startup/startup';
+import { recover, type Recovered } from './startup/startup';
 import { UpgradeGate, storedLevel } from './startup/upgrade-gate';
 
 /** Maximum wait for a leadership transfer during graceful shutdown. */

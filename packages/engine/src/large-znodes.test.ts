@@ -1,10 +1,8 @@
-import { ErrorCode } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, type Operation } from '@grove/wire';
 import type { EngineOptions } from './options';
 import type { PeerChannel } from './ports';
 import { TestClient, create } from './testing/test-client';
-import { TestCluster } from './testing/test-cluster';
-import type { TestReplica } from './testing/test-cluster';
+import { TestCluster, type TestReplica } from './testing/test-cluster';
 
 const MIB = 1024 * 1024;
 const DATA_BYTES = 10 * MIB;

@@ -1,8 +1,7 @@
-import type { PastZnode, ReadAtRequest } from '@grove/wire';
+import type { Affiliation, Lineage, PastZnode, ReadAtRequest } from '@grove/wire';
 import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor, ChangeColumns } from '@grove/tree';
-import type { Affiliation, Lineage } from '@grove/wire';
 
 /** An opaque handle returned by `Clock.setTimer`. */
 export type TimerHandle = unknown;

@@ -1,5 +1,12 @@
-import type { DiffRequest, DiffResponse, ImportPhase, ListChangesRequest, ListChangesResponse } from '@grove/wire';
-import type { ReadAtRequest, ReadAtResponse } from '@grove/wire';
+import type {
+  DiffRequest,
+  DiffResponse,
+  ImportPhase,
+  ListChangesRequest,
+  ListChangesResponse,
+  ReadAtRequest,
+  ReadAtResponse,
+} from '@grove/wire';
 
 /** The caller of a query and the state that it sees, as plain data that can be sent to another process. */
 export interface QueryContext {

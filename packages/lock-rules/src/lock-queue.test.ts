@@ -1,8 +1,17 @@
 /** Checks the rules against `cases.json`, as the tests of the Python and Go clients do. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal, lockTag, nameTag, parseLockNode } from './index';
-import type { LockKind, LockNaming, SemaphoreEvidence } from './index';
+import {
+  LockQueue,
+  foreignSemaphoreClues,
+  foreignSemaphoreRefusal,
+  lockTag,
+  nameTag,
+  parseLockNode,
+  type LockKind,
+  type LockNaming,
+  type SemaphoreEvidence,
+} from './index';
 
 interface Cases {
   tags: ({ kind: Parameters<typeof lockTag>[0]; naming: LockNaming; tag: string } | { kind: LockKind; permits?: number; tag: string })[];

@@ -1,11 +1,9 @@
-import { epochOfView } from './ensemble/ensemble';
-import type { ReadableSource } from './ensemble/ensemble';
+import { epochOfView, type ReadableSource } from './ensemble/ensemble';
 import type { ReadOptions, ServerView } from './ensemble/server';
 import type { LogPosition, LogRecord } from './files/log-file';
 import { decodeTransaction } from './files/transaction';
 import { FileChangedError } from './migration-error';
-import { Pacer } from './progress';
-import type { FileProgress } from './progress';
+import { Pacer, type FileProgress } from './progress';
 import type { Position, Replay } from './state/replay';
 import { counterOf, hex, mayFollow } from './zxid';
 

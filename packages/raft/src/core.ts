@@ -5,8 +5,7 @@ import { MovedMembers } from './moved-members';
 import { PersistQueue } from './persist-queue';
 import type { Progress } from './progress';
 import { electorateOf, isQuorum, reachedByQuorum, votersOf, type Electorate } from './quorum';
-import type { LeaderReads } from './read-queue';
-import { FollowerReads } from './read-queue';
+import { FollowerReads, type LeaderReads } from './read-queue';
 import type {
   Block,
   BlockSealer,

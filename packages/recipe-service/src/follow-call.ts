@@ -1,7 +1,6 @@
 import { bookmarkIntervalMs, type PartSink, type TimerHandle } from '@grove/engine';
 import { LockQueue } from '@grove/lock-rules';
-import type { RequestOf } from '@grove/wire';
-import { ErrorCode, encodeMessage } from '@grove/wire';
+import { ErrorCode, encodeMessage, type RequestOf } from '@grove/wire';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';

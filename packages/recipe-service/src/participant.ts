@@ -1,5 +1,16 @@
-import { ErrorCode, causeOf, parentOf } from '@grove/wire';
-import type { Acl, CreateRequest, MultiPart, Operation, RecipeRequest, Stat, UnaryAnswer, UnaryKind } from '@grove/wire';
+import {
+  ErrorCode,
+  causeOf,
+  parentOf,
+  type Acl,
+  type CreateRequest,
+  type MultiPart,
+  type Operation,
+  type RecipeRequest,
+  type Stat,
+  type UnaryAnswer,
+  type UnaryKind,
+} from '@grove/wire';
 import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';

@@ -1,6 +1,18 @@
-import { decodeUnaryAnswer, encodeOperation, encodeUtf8, encodeMessage, decodeMessage } from '@grove/wire';
-import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse, Messages } from '@grove/wire';
-import type { Operation, UnaryAnswer, UnaryKind } from '@grove/wire';
+import {
+  decodeMessage,
+  decodeUnaryAnswer,
+  encodeMessage,
+  encodeOperation,
+  encodeUtf8,
+  type Encodable,
+  type Messages,
+  type Operation,
+  type RecipeMethod,
+  type RecipeRequest,
+  type RecipeResponse,
+  type UnaryAnswer,
+  type UnaryKind,
+} from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
 import type { HoldRequest, HoldResponse } from './hold-messages';
 import { TestCluster } from '../../engine/src/testing/test-cluster';

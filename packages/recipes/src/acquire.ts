@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
-import type { ChildrenOptions, DataInput, GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, checkOptions, optionTypes, type ChildrenOptions, type DataInput, type GroveClient } from '@grove/client';
 import {
   CURATOR_LEASES,
   KAZOO_MUTEX_SUFFIX,
@@ -16,8 +15,7 @@ import { hasCode } from './errors';
 import { Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
-import { Deadline, nextChange, untilConfirmed, whileAlive, waitOptionsOf, waitTypes } from './waiting';
-import type { WaitOptions, WaitProgress } from './waiting';
+import { Deadline, nextChange, untilConfirmed, waitOptionsOf, waitTypes, whileAlive, type WaitOptions, type WaitProgress } from './waiting';
 import { afterThrottling, checkedPath, createWithParents, nameOf, remove } from './znodes';
 
 /** Options for acquiring a lock, permit or leadership. */

@@ -1,11 +1,9 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { hasCode } from './errors';
 import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
-import { Deadline, nextChange, abortable, whileAlive } from './waiting';
-import type { WaitOptions } from './waiting';
+import { Deadline, abortable, nextChange, whileAlive, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, retryThrottled } from './znodes';
 
 /** A barrier that blocks all waiters for as long as its znode exists. */

@@ -1,6 +1,5 @@
 import { isObjectLiteral } from '@grove/client';
-import { Deadline, abortable } from './waiting';
-import type { WaitOptions } from './waiting';
+import { Deadline, abortable, type WaitOptions } from './waiting';
 
 /**
  * Runs `call` subject to the timeout and abort signal in `options`. `call` receives a signal that is aborted when the timeout elapses or

@@ -1,13 +1,18 @@
 import { setMaxListeners } from 'node:events';
-import { ErrorCode, GroveError, checkFunction, internalListener } from '@grove/client';
-import type { GroveClient, SessionWatchEvent, WatchHandle } from '@grove/client';
-import { CachedZnodes } from './cached-znodes';
-import type { CacheChange, CachedZnode } from './cached-znodes';
+import {
+  ErrorCode,
+  GroveError,
+  checkFunction,
+  internalListener,
+  type GroveClient,
+  type SessionWatchEvent,
+  type WatchHandle,
+} from '@grove/client';
+import { CachedZnodes, type CacheChange, type CachedZnode } from './cached-znodes';
 import { hasCode } from './errors';
 import type { Sessions } from './sessions';
 import { SetupLoop } from './setup-loop';
-import { Deadline, abortable } from './waiting';
-import type { WaitOptions } from './waiting';
+import { Deadline, abortable, type WaitOptions } from './waiting';
 import { checkedPath } from './znodes';
 
 /** The maximum number of concurrent child listings. */

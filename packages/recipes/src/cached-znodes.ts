@@ -1,5 +1,4 @@
-import { decodeJson } from '@grove/client';
-import type { Stat } from '@grove/client';
+import { decodeJson, type Stat } from '@grove/client';
 import { Siblings } from './siblings';
 import { nameOf, parentOf } from './znodes';
 

@@ -1,8 +1,6 @@
-import { connect, isRenewable, pause, withEnvironment } from '@grove/client';
-import type { Acl, ConnectOptions } from '@grove/client';
+import { connect, isRenewable, pause, withEnvironment, type Acl, type ConnectOptions } from '@grove/client';
 import { Recipes } from './recipes';
-import { Sessions } from './sessions';
-import type { SessionsPorts } from './sessions';
+import { Sessions, type SessionsPorts } from './sessions';
 
 /** Options for {@link connectRecipes}. */
 export interface RecipesOptions extends ConnectOptions {

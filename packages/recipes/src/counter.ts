@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { textOf } from './cached-znodes';
 import { hasCode } from './errors';

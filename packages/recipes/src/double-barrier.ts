@@ -4,8 +4,7 @@ import { Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
 import { WAIT_MS, callService, giveUp, untilHeld } from './service-calls';
 import type { Sessions } from './sessions';
-import { Deadline, whileAlive } from './waiting';
-import type { WaitOptions } from './waiting';
+import { Deadline, whileAlive, type WaitOptions } from './waiting';
 import { checkedPath, createContainers } from './znodes';
 
 /**

@@ -1,8 +1,6 @@
-import { ErrorCode, checkFunction, withAccessors } from '@grove/client';
-import type { DataAccessors } from '@grove/client';
+import { ErrorCode, checkFunction, withAccessors, type DataAccessors } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
-import { acquire, listChildNames } from './acquire';
-import type { HoldOptions } from './acquire';
+import { acquire, listChildNames, type HoldOptions } from './acquire';
 import { electionLock } from './lock-types';
 import { hasCode } from './errors';
 import type { Hold } from './hold';

@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError, brandError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, brandError, type GroveClient } from '@grove/client';
 
 /**
  * The reason why a lock, permit, leadership or queue item is no longer held.

@@ -1,12 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import type { GroveClient } from '@grove/client';
 import { boundedWait } from './bounded-call';
-import { HoldLostError, sessionOverError } from './errors';
-import type { LossReason } from './errors';
-import { isSessionEnded } from './sessions';
-import type { Sessions } from './sessions';
-import { readAndWatch } from './waiting';
-import type { WaitOptions } from './waiting';
+import { HoldLostError, sessionOverError, type LossReason } from './errors';
+import { isSessionEnded, type Sessions } from './sessions';
+import { readAndWatch, type WaitOptions } from './waiting';
 import { afterThrottling, remove } from './znodes';
 
 /**

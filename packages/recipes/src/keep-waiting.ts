@@ -1,9 +1,7 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { abortable } from './abortable';
 import { endsSession, hasCode } from './errors';
-import { REFUSED_RETRY_MS } from './sessions';
-import type { Sessions } from './sessions';
+import { REFUSED_RETRY_MS, type Sessions } from './sessions';
 import type { Deadline } from './waiting';
 
 /** The refusals that an operator can lift. */

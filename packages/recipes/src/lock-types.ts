@@ -1,5 +1,4 @@
-import { lockTag, nameTag } from '@grove/lock-rules';
-import type { LockNaming } from '@grove/lock-rules';
+import { lockTag, nameTag, type LockNaming } from '@grove/lock-rules';
 
 /**
  * The kind of lock to acquire. The kind is encoded in the lock node's name, and `@grove/lock-rules` uses the names to determine which nodes

@@ -1,11 +1,9 @@
 import { ErrorCode, checkFunction, checkOptions } from '@grove/client';
-import { acquire, holdTypes } from './acquire';
-import type { HoldOptions } from './acquire';
+import { acquire, holdTypes, type HoldOptions } from './acquire';
 import { textOf } from './cached-znodes';
 import { exclusiveLock } from './lock-types';
 import { endsSession, hasCode } from './errors';
-import { withHold } from './hold';
-import type { Hold } from './hold';
+import { withHold, type Hold } from './hold';
 import type { Sessions } from './sessions';
 import { Deadline, abortable, waitOptionsOf } from './waiting';
 import { checkedPath } from './znodes';

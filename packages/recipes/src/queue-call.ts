@@ -1,9 +1,7 @@
 import type { GroveClient } from '@grove/client';
 import { HoldLostError, sessionOverError } from './errors';
-import { isSessionEnded } from './sessions';
-import type { Sessions } from './sessions';
-import { Deadline, abortable } from './waiting';
-import type { WaitOptions } from './waiting';
+import { isSessionEnded, type Sessions } from './sessions';
+import { Deadline, abortable, type WaitOptions } from './waiting';
 
 /** Cancels the waits of one queue call when the caller's signal is aborted, the timeout elapses or `close()` is called. */
 export class QueueCall {

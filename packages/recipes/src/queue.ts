@@ -1,18 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, decodeJson } from '@grove/client';
-import type { DataInput, GroveClient } from '@grove/client';
+import { ErrorCode, decodeJson, type DataInput, type GroveClient } from '@grove/client';
 import { textOf } from './cached-znodes';
 import { HoldLostError, endsSession, hasCode, sessionOverError } from './errors';
 import { Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
 import { QueueCall } from './queue-call';
-import { checkPutOptions, checkTakeArguments } from './queue-options';
-import type { PutOptions, TakeOptions } from './queue-options';
+import { checkPutOptions, checkTakeArguments, type PutOptions, type TakeOptions } from './queue-options';
 import { callService, giveUp, untilHeld } from './service-calls';
-import { waitForZxid } from './sessions';
-import type { Sessions } from './sessions';
-import { waitOptionsOf } from './waiting';
-import type { WaitOptions } from './waiting';
+import { waitForZxid, type Sessions } from './sessions';
+import { waitOptionsOf, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, nameOf } from './znodes';
 
 export type { PutOptions, TakeOptions };

@@ -1,13 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, bytesOf } from '@grove/client';
-import type { DataInput, GroveClient } from '@grove/client';
+import { ErrorCode, bytesOf, type DataInput, type GroveClient } from '@grove/client';
 import { boundedWait } from './bounded-call';
 import { endsSession, hasCode } from './errors';
-import { REFUSED_RETRY_MS, isSessionEnded } from './sessions';
-import type { Sessions } from './sessions';
+import { REFUSED_RETRY_MS, isSessionEnded, type Sessions } from './sessions';
 import { SetupLoop } from './setup-loop';
-import { readAndWatch } from './waiting';
-import type { WaitOptions } from './waiting';
+import { readAndWatch, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, retryThrottled, remove } from './znodes';
 
 /** The registration of a service instance. If the session ends, the instance is registered again in the next session. */

@@ -1,10 +1,7 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient, RecipeFields, RecipeMethod, RecipeResponse } from '@grove/client';
+import { ErrorCode, type GroveClient, type RecipeFields, type RecipeMethod, type RecipeResponse } from '@grove/client';
 import { hasCode } from './errors';
-import { REFUSED_RETRY_MS, waitForZxid } from './sessions';
-import type { Sessions } from './sessions';
-import { whileAlive } from './waiting';
-import type { Deadline } from './waiting';
+import { REFUSED_RETRY_MS, waitForZxid, type Sessions } from './sessions';
+import { whileAlive, type Deadline } from './waiting';
 import { retryThrottled } from './znodes';
 
 /** How long a call blocks on the server. The session detects a failed replica, so this can be long. */

@@ -1,6 +1,14 @@
 import { setMaxListeners } from 'node:events';
-import { ErrorCode, GroveError, checkFunction, conflictDelayMs } from '@grove/client';
-import type { Acl, GroveClient, SessionState, StateListener } from '@grove/client';
+import {
+  ErrorCode,
+  GroveError,
+  checkFunction,
+  conflictDelayMs,
+  type Acl,
+  type GroveClient,
+  type SessionState,
+  type StateListener,
+} from '@grove/client';
 import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';

@@ -1,7 +1,6 @@
 import type { GroveClient } from '@grove/client';
 import { endsSession } from './errors';
-import { REFUSED_RETRY_MS, isSessionEnded } from './sessions';
-import type { Sessions } from './sessions';
+import { REFUSED_RETRY_MS, isSessionEnded, type Sessions } from './sessions';
 
 /** Runs a setup function, and reruns it after each session loss or `rerun` call, until stopped. */
 export class SetupLoop {

@@ -1,6 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
-import type { GroveClient, Stat, WatchEventType } from '@grove/client';
+import { ErrorCode, GroveError, checkOptions, optionTypes, type GroveClient, type Stat, type WatchEventType } from '@grove/client';
 import { afterAccessChange } from './access-changes';
 import { WaitTimeoutError, closedError, hasCode } from './errors';
 import { isSessionEnded } from './sessions';

@@ -1,8 +1,6 @@
-import { ErrorCode } from '@grove/client';
-import type { CreateOptions, DataInput, GroveClient, GroveError, Stat } from '@grove/client';
+import { ErrorCode, type CreateOptions, type DataInput, type GroveClient, type GroveError, type Stat } from '@grove/client';
 import { endsSession, hasCode } from './errors';
-import { REFUSED_RETRY_MS } from './sessions';
-import type { Sessions } from './sessions';
+import { REFUSED_RETRY_MS, type Sessions } from './sessions';
 
 const REMOVAL_RETRY_MS_MIN = 250;
 const REMOVAL_RETRY_MS_MAX = 10_000;

@@ -1,6 +1,5 @@
 import type { Block, ClusterConfig, HardState, LogPosition } from '@grove/raft';
-import { BOOTSTRAP_LINEAGE } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE, type Lineage } from '@grove/wire';
 import { endOf, LOG_ORIGIN, openBlock, previousChainOf } from './block-codec';
 import { BlockIndex, indexed, type IndexedBlock } from './block-index';
 import { ALL_END, ALL_START, blockKey, LogKey } from './log-keys';

@@ -1,6 +1,5 @@
 import type { Block, ClusterConfig, HardState, LogPosition } from '@grove/raft';
-import { BOOTSTRAP_LINEAGE } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE, type Lineage } from '@grove/wire';
 import { endOf, LOG_ORIGIN, openBlock } from './block-codec';
 import { BLOCKS_END, BLOCKS_START, firstIndexOf, LogKey, RECORDS_END, RECORDS_START, sameKey } from './log-keys';
 import type { KeyValueRow, KeyValueStore, TailMarkerFile } from './ports';

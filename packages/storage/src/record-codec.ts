@@ -1,5 +1,4 @@
-import { decodeUtf8, encodeUtf8 } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
+import { decodeUtf8, encodeUtf8, type Lineage } from '@grove/wire';
 import type { ClusterConfig, HardState, LogPosition } from '@grove/raft';
 import { readUint64, viewOf, writeUint64 } from './bytes';
 import { decodeConfig, encodeConfig } from './config-codec';

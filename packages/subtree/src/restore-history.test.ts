@@ -1,7 +1,6 @@
 import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
 import { Tree } from '@grove/tree';
-import { ErrorCode, Right, encodeUtf8 } from '@grove/wire';
-import type { Acl, Difference, Operation, PastZnode, RestoreRequest } from '@grove/wire';
+import { ErrorCode, Right, encodeUtf8, type Acl, type Difference, type Operation, type PastZnode, type RestoreRequest } from '@grove/wire';
 import { Cluster, type Answer, type Request } from './cluster';
 import { counterOf } from './counters';
 import { restoreHistory, type Diff } from './restore-history';

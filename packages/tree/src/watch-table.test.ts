@@ -1,5 +1,4 @@
-import type { ChangeKind, WatchKind, WatchOptions } from './types';
-import { EventType } from './types';
+import { EventType, type ChangeKind, type WatchKind, type WatchOptions } from './types';
 import { WatchTable } from './watch-table';
 
 const KINDS: readonly WatchKind[] = ['data', 'exists', 'child', 'persistent', 'persistentRecursive'];

@@ -1,6 +1,5 @@
 import { grove } from '../src/generated/grove';
-import { decodeMessage, encodeMembershipChange, membershipChangeIn } from './index';
-import type { MembershipChange } from './index';
+import { decodeMessage, encodeMembershipChange, membershipChangeIn, type MembershipChange } from './index';
 
 const { ChangeMembersRequest } = grove.v1;
 const address = (replica: number) => ({ replica, peerAddress: `h${replica}:7420`, clientAddress: `h${replica}:7410` });

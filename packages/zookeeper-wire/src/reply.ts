@@ -1,13 +1,10 @@
-import { readAcls, writeAcls } from './acl';
-import type { ZooKeeperAcl } from './acl';
+import { readAcls, writeAcls, type ZooKeeperAcl } from './acl';
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
-import { readMultiHeader, writeMultiEnd, writeMultiError, writeMultiHeader } from './multi-header';
-import type { MultiHeader } from './multi-header';
+import { readMultiHeader, writeMultiEnd, writeMultiError, writeMultiHeader, type MultiHeader } from './multi-header';
 import { OpCode, SYNC_CONNECTED, Xid, opCodeName } from './op-code';
 import { readBuffer, writeBuffer } from './request';
-import { readStat, writeStat } from './stat';
-import type { ZooKeeperStat } from './stat';
+import { readStat, writeStat, type ZooKeeperStat } from './stat';
 
 /** Codecs for replies and events: low-level writers for the server's hot path, and typed objects for clients and tests. */
 

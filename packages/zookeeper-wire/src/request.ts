@@ -1,9 +1,7 @@
-import { readAcls, writeAcls } from './acl';
-import type { ZooKeeperAcl } from './acl';
+import { readAcls, writeAcls, type ZooKeeperAcl } from './acl';
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
-import { readMultiHeader, writeMultiEnd, writeMultiHeader } from './multi-header';
-import type { MultiHeader } from './multi-header';
+import { readMultiHeader, writeMultiEnd, writeMultiHeader, type MultiHeader } from './multi-header';
 import { OpCode, opCodeName } from './op-code';
 
 /**

@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestIdentity } from '@grove/client';
 import { formatAcl, parseAcl } from './input/acl-text';
-import { newCliFixture, ok } from './run-grove.testkit';
-import type { CliFixture } from './run-grove.testkit';
+import { newCliFixture, ok, type CliFixture } from './run-grove.testkit';
 
 let fixture: CliFixture;
 const grove = (...args: string[]): ReturnType<CliFixture['run']> => fixture.run(args);

@@ -3,15 +3,13 @@ import { lstatSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync,
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SavedState, openBackup, writeBackup } from '@grove/backup';
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { Feature } from '@grove/tree';
 import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-server';
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
 import { compareRestored } from './commands/backup/compare-restored';
 import { Progress } from './output/progress';
-import { newCliFixture, ok } from './run-grove.testkit';
-import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 const bob = [{ rights: 31, identity: { scheme: 'digest', id: `bob:${'a'.repeat(27)}=` } }];
 const text = (data: string): Uint8Array => Buffer.from(data);

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
 import { chrootRules } from './commands/chroot-rules';
 import { describeProgram } from './program';
-import { newCliFixture } from './run-grove.testkit';
-import type { CliFixture } from './run-grove.testkit';
+import { newCliFixture, type CliFixture } from './run-grove.testkit';
 import { ShellSessions } from './commands/shell/shell-sessions';
 import { WorkingDirectory } from './commands/shell/working-directory';
 

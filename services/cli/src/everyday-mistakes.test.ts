@@ -5,8 +5,7 @@ import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
 import { CliError, formatError } from './errors/cli-error';
 import { explainForCommand } from './client/command-remedies';
 import { checkIdentityArguments } from './input/identity-mistakes';
-import { newCliFixture } from './run-grove.testkit';
-import type { CliFixture, RunResult } from './run-grove.testkit';
+import { newCliFixture, type CliFixture, type RunResult } from './run-grove.testkit';
 
 let fixture: CliFixture;
 const grove = (line: string): Promise<RunResult> => fixture.run(line.split(' ').map((word) => word.replace('DIR', fixture.directory)));

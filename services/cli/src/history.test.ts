@@ -2,14 +2,11 @@ import { hash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { ErrorCode } from '@grove/wire';
-import type { Change, Moment, RestoreAction, RestoreStep } from '@grove/wire';
-import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../../../packages/client/src/testing/fake-history';
-import type { FakeHistory } from '../../../packages/client/src/testing/fake-history';
+import { ErrorCode, type Change, type Moment, type RestoreAction, type RestoreStep } from '@grove/wire';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory } from '../../../packages/client/src/testing/fake-history';
 import { commandLine } from './output/command-line';
 import { isoTime } from './output/times';
-import { newCliFixture } from './run-grove.testkit';
-import type { CliFixture } from './run-grove.testkit';
+import { newCliFixture, type CliFixture } from './run-grove.testkit';
 
 let cli: CliFixture;
 let history: FakeHistory;

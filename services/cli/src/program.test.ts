@@ -2,8 +2,7 @@ import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { eventLoopTime } from '@grove/test-kit';
 import type { FakeServer } from '../../../packages/client/src/testing/fake-server';
-import { newCliFixture, ok } from './run-grove.testkit';
-import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 jest.useFakeTimers(eventLoopTime);
 

@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/client';
 import { FakeServer } from '../../../packages/client/src/testing/fake-server';
 import { run } from './program';
 import type { Terminal } from './output/terminal';

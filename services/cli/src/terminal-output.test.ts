@@ -1,5 +1,4 @@
-import { newCliFixture, ok } from './run-grove.testkit';
-import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 let fixture: CliFixture;
 

@@ -2,8 +2,16 @@ import { defaultSessionOptions } from '@grove/client';
 import { ConnectionAttempt } from '@grove/client/dist/session/connection-attempt';
 import { EndpointRotation } from '@grove/client/dist/session/endpoint-rotation';
 import { livenessLimits } from '@grove/client/dist/session/liveness-limits';
-import { ErrorCode, SessionRequestBuilder, encodeOperation, visitSessionResponse } from '@grove/wire';
-import type { AnswerView, Operation, SessionResponseVisitor, SessionStarted } from '@grove/wire';
+import {
+  ErrorCode,
+  SessionRequestBuilder,
+  encodeOperation,
+  visitSessionResponse,
+  type AnswerView,
+  type Operation,
+  type SessionResponseVisitor,
+  type SessionStarted,
+} from '@grove/wire';
 import type { ByteCall } from '@grove/http2';
 import type { MultiplexedConnections } from './multiplexed-connections';
 

@@ -1,6 +1,16 @@
 import { ErrorCode } from '@grove/wire';
-import { answers, callOf, middle, edit, isGood, withoutZxid, persistentWatchEvents, oneShotEvents } from './history-edits.testkit';
-import type { AnswerLine, Defect } from './history-edits.testkit';
+import {
+  answers,
+  callOf,
+  edit,
+  isGood,
+  middle,
+  oneShotEvents,
+  persistentWatchEvents,
+  withoutZxid,
+  type AnswerLine,
+  type Defect,
+} from './history-edits.testkit';
 
 /** Defects to introduce into a valid history, each with the rule that must detect it. */
 export const defects: readonly Defect[] = [

@@ -1,5 +1,4 @@
-import { isWrite as isWriteType } from '@grove/wire';
-import type { Child, OperationResult, Operation as WireOperation, Stat } from '@grove/wire';
+import { isWrite as isWriteType, type Child, type Operation as WireOperation, type OperationResult, type Stat } from '@grove/wire';
 import type { Text } from './text';
 
 /**

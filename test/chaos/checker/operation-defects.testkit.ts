@@ -1,8 +1,6 @@
 import { ErrorCode } from '@grove/wire';
-import { answers, callOf, middle, edit, isGood, isLastPage, findRetry } from './history-edits.testkit';
-import type { AnswerLine, Defect } from './history-edits.testkit';
-import { isWrite } from './history';
-import type { Operation, OperationOf, Outcome } from './history';
+import { answers, callOf, edit, findRetry, isGood, isLastPage, middle, type AnswerLine, type Defect } from './history-edits.testkit';
+import { isWrite, type Operation, type OperationOf, type Outcome } from './history';
 
 /**
  * Defects to introduce into a valid history, in addition to those in `defects.testkit.ts`. They cover ACLs, quotas, pagination, request

@@ -1,6 +1,15 @@
 import { KEY_MARKER_PREFIX, encodeLogin } from '@grove/tree';
-import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodePolicy, rightNames } from '@grove/wire';
-import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
+import {
+  EntryKind,
+  POLICY_ACL,
+  POLICY_PATH,
+  encodeOperation,
+  encodePolicy,
+  rightNames,
+  type AccessPolicy,
+  type AccessRule,
+  type Operation,
+} from '@grove/wire';
 import type { SeededRandom } from '@grove/test-kit';
 import type { LoggedEntry } from './entry-bytes';
 

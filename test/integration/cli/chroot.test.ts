@@ -1,12 +1,10 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, historyInfo } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { connect, historyInfo, type GroveClient } from '@grove/client';
 import { chrootRules } from '../../../services/cli/src/commands/chroot-rules';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { grove, groveProcess } from '../../cluster/grove-command';
-import type { CommandResult } from '../../cluster/grove-command';
+import { grove, groveProcess, type CommandResult } from '../../cluster/grove-command';
 import { repositoryRoot } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';

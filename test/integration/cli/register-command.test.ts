@@ -1,6 +1,5 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/client';
 import { BackgroundGrove, WAIT_MS } from '../../cluster/background-grove';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';

@@ -7,8 +7,7 @@ import { startReplica } from '@grove/local-cluster';
 import { groveProcess } from '../../cluster/grove-command';
 import { NO_SESSION_EXPIRY } from '../../cluster/no-session-expiry';
 import { repositoryRoot } from '../../cluster/repository';
-import { groveCommand, keys, runInTerminal } from '../../cluster/terminal-command';
-import type { TerminalCommand } from '../../cluster/terminal-command';
+import { groveCommand, keys, runInTerminal, type TerminalCommand } from '../../cluster/terminal-command';
 import { until } from '../../cluster/until';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');

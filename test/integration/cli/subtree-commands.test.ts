@@ -1,6 +1,5 @@
 import { mkdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { Right, connect, digestIdentity } from '@grove/client';
-import type { Acl, GroveClient } from '@grove/client';
+import { Right, connect, digestIdentity, type Acl, type GroveClient } from '@grove/client';
 import { run } from '../../../services/cli/src/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';

@@ -1,8 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Right, connect } from '@grove/client';
-import type { Acl, GroveClient } from '@grove/client';
+import { Right, connect, type Acl, type GroveClient } from '@grove/client';
 import { run } from '../../../services/cli/src/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';

@@ -2,8 +2,19 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { join } from 'node:path';
-import { changePolicy, connect, createPolicy, digestIdentity, newUser, watchStream } from '@grove/client';
-import type { Acl, ConnectOptions, GroveClient, WatchEvent, ZnodeChange } from '@grove/client';
+import {
+  changePolicy,
+  connect,
+  createPolicy,
+  digestIdentity,
+  newUser,
+  watchStream,
+  type Acl,
+  type ConnectOptions,
+  type GroveClient,
+  type WatchEvent,
+  type ZnodeChange,
+} from '@grove/client';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';

@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect as connectTcp, createServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTcp, createServer, type AddressInfo, type Socket } from 'node:net';
 import { openBackup } from '@grove/backup';
 import {
   ClusterMismatchError,

@@ -1,6 +1,5 @@
 import { connect as connectTcp } from 'node:net';
-import { connect, watchStream, writeOnce } from '@grove/client';
-import type { GroveClient, SessionState } from '@grove/client';
+import { connect, watchStream, writeOnce, type GroveClient, type SessionState } from '@grove/client';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';

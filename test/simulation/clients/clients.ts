@@ -1,6 +1,5 @@
 import type { ConnectionEvents } from '@grove/client/dist/session';
-import { visitSessionResponse } from '@grove/wire';
-import type { SessionResponseVisitor, WatchEventType } from '@grove/wire';
+import { visitSessionResponse, type SessionResponseVisitor, type WatchEventType } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
 import { keepAliveService, sessionService } from '../environment/client-services';
 import type { EventQueue } from '../environment/event-queue';

@@ -1,6 +1,5 @@
 import type { PersistentListener, SessionCore, SessionWatchEvent } from '@grove/client/dist/session';
-import { ErrorCode } from '@grove/wire';
-import type { Operation, WatchEventType } from '@grove/wire';
+import { ErrorCode, type Operation, type WatchEventType } from '@grove/wire';
 import type { WatchName } from '../history';
 import { oneShotOf } from '../invariants/watch-requests';
 import type { SeededRandom } from '@grove/test-kit';

@@ -1,8 +1,6 @@
-import { SessionCore, defaultSessionOptions } from '@grove/client/dist/session';
-import type { Answer, ConnectionEvents, SessionPorts } from '@grove/client/dist/session';
+import { SessionCore, defaultSessionOptions, type Answer, type ConnectionEvents, type SessionPorts } from '@grove/client/dist/session';
 import { CallbackRequest } from '@grove/client/dist/session/pending-requests';
-import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
-import type { Operation, SessionStarted } from '@grove/wire';
+import { ErrorCode, encodeOperation, isWrite, type Operation, type SessionStarted } from '@grove/wire';
 import type { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';

@@ -1,5 +1,4 @@
-import { ErrorCode, WatchEventTypeNumber, decodeWatchResponse } from '@grove/wire';
-import type { WatchEventType } from '@grove/wire';
+import { ErrorCode, WatchEventTypeNumber, decodeWatchResponse, type WatchEventType } from '@grove/wire';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { valuesOf, type History, type WatcherRecord } from '../history';
 import type { SeededRandom } from '@grove/test-kit';

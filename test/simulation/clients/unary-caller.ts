@@ -1,6 +1,5 @@
 import type { SessionCredentials, UnaryCall } from '@grove/engine';
-import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeOperation, isWrite } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { decodeAnswer } from './unary-response';
 import type { ClientListener } from './client-listener';
 import { ClientRoutes } from '../environment/client-routes';

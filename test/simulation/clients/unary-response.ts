@@ -1,5 +1,4 @@
-import { SessionResponseBuilder, decodeResult, operationTypeOf, visitSessionResponse } from '@grove/wire';
-import type { OperationResult } from '@grove/wire';
+import { SessionResponseBuilder, decodeResult, operationTypeOf, visitSessionResponse, type OperationResult } from '@grove/wire';
 
 interface UnaryResponse {
   readonly zxid: number;

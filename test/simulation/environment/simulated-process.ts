@@ -1,5 +1,13 @@
-import { ErrorCode, GroveClient, GroveError, SessionCore, defaultSessionOptions } from '@grove/client';
-import type { ClientConnection, ConnectionEvents, RecipeTransport } from '@grove/client';
+import {
+  ErrorCode,
+  GroveClient,
+  GroveError,
+  SessionCore,
+  defaultSessionOptions,
+  type ClientConnection,
+  type ConnectionEvents,
+  type RecipeTransport,
+} from '@grove/client';
 import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
 import { RecipeService, type Result } from '@grove/recipe-service';

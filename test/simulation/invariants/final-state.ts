@@ -1,6 +1,5 @@
 import type { EngineApi } from '@grove/engine';
-import { encodeOperation } from '@grove/wire';
-import type { Operation, OperationResult } from '@grove/wire';
+import { encodeOperation, type Operation, type OperationResult } from '@grove/wire';
 import { decodeAnswer } from '../clients/unary-response';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';

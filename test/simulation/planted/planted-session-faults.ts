@@ -11,8 +11,7 @@ import { WatchTable } from '@grove/tree';
 import { PagedChildren } from '@grove/tree/dist/operations/paged-children';
 import { SessionExecutor } from '@grove/tree/dist/operations/session-executor';
 import { Field } from '@grove/tree/dist/memory/znode-columns';
-import { isWrite, operationTypeOf } from '@grove/wire';
-import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import { isWrite, operationTypeOf, type RequestView, type SessionResponseBuilder } from '@grove/wire';
 import type { Context } from '@grove/engine/dist/context';
 
 /**

@@ -1,6 +1,5 @@
-import type { RecipeService } from '@grove/recipe-service';
+import type { HoldRequest, HoldResponse, RecipeService } from '@grove/recipe-service';
 import type { HoldKind } from '@grove/wire';
-import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
 import { Phase, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-replica';

@@ -11,8 +11,11 @@ import {
   readSource,
   restoreHistory,
   writeRestored,
+  type Answer,
+  type Request,
+  type Step,
+  type Znode,
 } from '@grove/subtree';
-import type { Answer, Request, Step, Znode } from '@grove/subtree';
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, Right, isWrite, type PastZnode, type RestoreStep } from '@grove/wire';
 import { isWithin } from '@grove/wire/dist/client/znode-path';

@@ -1,5 +1,11 @@
-import { SessionCore, defaultSessionOptions } from '@grove/client/dist/session';
-import type { Answer, ConnectionEvents, SessionPorts, SessionWatchEvent } from '@grove/client/dist/session';
+import {
+  SessionCore,
+  defaultSessionOptions,
+  type Answer,
+  type ConnectionEvents,
+  type SessionPorts,
+  type SessionWatchEvent,
+} from '@grove/client/dist/session';
 import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';

@@ -1,11 +1,9 @@
-import { ErrorCode } from '@grove/wire';
-import type { HistoryPoint, HistoryRange, ListChangesRequest, Moment } from '@grove/wire';
+import { ErrorCode, type HistoryPoint, type HistoryRange, type ListChangesRequest, type Moment } from '@grove/wire';
 import { isReplicaFailure } from '../failover';
 import { GroveError } from '../session';
 import { detachView } from '../session/buffer-views';
 import type { HistoryCall, HistoryCalls } from './history-calls';
-import { withHistoricalZnodes } from './history-results';
-import type { ChangeList, ZnodeChange } from './history-results';
+import { withHistoricalZnodes, type ChangeList, type ZnodeChange } from './history-results';
 
 /** Returns true if a history that begins at `first` contains every change after `since`. */
 function reachesBack(first: HistoryPoint, since: Moment | null): boolean {

@@ -1,11 +1,9 @@
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode } from '@grove/wire';
-import type { ListChangesRequest, ListChangesResponse, RestoreStep } from '@grove/wire';
+import { ErrorCode, type ListChangesRequest, type ListChangesResponse, type RestoreStep } from '@grove/wire';
 import { pause } from '../abort-listeners';
 import type { GroveClient } from '../client';
 import { connect } from '../connect';
-import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../testing/fake-history';
-import type { FakeHistory, FakeReply } from '../testing/fake-history';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory, type FakeReply } from '../testing/fake-history';
 import { FakeServer } from '../testing/fake-server';
 import type { ChangeList } from './history-results';
 

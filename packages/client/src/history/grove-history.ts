@@ -1,17 +1,37 @@
-import { ErrorCode } from '@grove/wire';
-import type { HistoryInfo, HistoryRange, RestoreStep, Stat } from '@grove/wire';
+import { ErrorCode, type HistoryInfo, type HistoryRange, type RestoreStep, type Stat } from '@grove/wire';
 import { checkOptions } from '../argument-checks';
 import type { AbortOptions } from '../client-options';
 import { GroveError } from '../session';
 import { abortTypes } from '../option-types';
 import { FailoverChangeList } from './change-list';
 import type { HistoryCalls } from './history-calls';
-import { changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
-import { checkRestoreOptions, pastChildrenTypes, pastSubtreeTypes } from './history-options';
-import type { ChangesOptions, DiffOptions, HistoryMoment, PastChildrenOptions } from './history-options';
-import type { PastSubtreeOptions, RestoreOptions } from './history-options';
-import { historicalZnode, withHistoricalZnodes } from './history-results';
-import type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, PastSubtree, RestoreResult } from './history-results';
+import {
+  changesTypes,
+  checkPathType,
+  checkRestoreOptions,
+  diffTypes,
+  momentOf,
+  optionalMomentOf,
+  pastChildrenTypes,
+  pastSubtreeTypes,
+  type ChangesOptions,
+  type DiffOptions,
+  type HistoryMoment,
+  type PastChildrenOptions,
+  type PastSubtreeOptions,
+  type RestoreOptions,
+} from './history-options';
+import {
+  historicalZnode,
+  withHistoricalZnodes,
+  type ChangeList,
+  type DiffResult,
+  type HistoricalZnode,
+  type PastChildren,
+  type PastData,
+  type PastSubtree,
+  type RestoreResult,
+} from './history-results';
 
 /**
  * Queries about the past, and undo; see {@link GroveClient.history}.

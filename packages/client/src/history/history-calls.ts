@@ -1,18 +1,14 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ErrorCode } from '@grove/wire';
-import type { CallOptions, Change, Difference } from '@grove/wire';
+import { ErrorCode, type CallOptions, type Change, type Difference } from '@grove/wire';
 import { onAbort } from '../abort-listeners';
 import { abortedWriteError } from '../aborted-write';
 import type { Auth } from '../client-options';
 import { credentialsWithin } from '../credential-deadline';
-import { parseEndpoints } from '../endpoints';
-import type { Endpoints } from '../endpoints';
+import { parseEndpoints, type Endpoints } from '../endpoints';
 import { UNAVAILABLE, streamWithFailover } from '../failover';
 import { CONNECT_TIMEOUT_MS, probedStream } from '../probed-stream';
-import { GroveError } from '../session';
-import type { SessionCore } from '../session';
-import { stubOf } from '../stubs';
-import type { FieldsOf, Method, ResponseOf } from '../stubs';
+import { GroveError, type SessionCore } from '../session';
+import { stubOf, type FieldsOf, type Method, type ResponseOf } from '../stubs';
 
 /** How long a call retries while no replica is available, unless the client has `giveUpAfterMs`. */
 const UNAVAILABLE_MS_MAX = 30_000;

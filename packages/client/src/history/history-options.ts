@@ -1,6 +1,5 @@
 import type { Moment, RestoreStep } from '@grove/wire';
-import { checkOptions, isDate, optionTypes } from '../argument-checks';
-import type { OptionType } from '../argument-checks';
+import { checkOptions, isDate, optionTypes, type OptionType } from '../argument-checks';
 import type { AbortOptions } from '../client-options';
 
 /** A past state of the tree. A Date selects the state after the last write at or before that time. A number is the zxid of a write. */

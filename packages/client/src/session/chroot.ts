@@ -1,5 +1,4 @@
-import { PATH_CHARACTER_RULE, forbiddenPathCharacter } from '@grove/wire';
-import type { MultiPart, Operation, OperationResult } from '@grove/wire';
+import { PATH_CHARACTER_RULE, forbiddenPathCharacter, type MultiPart, type Operation, type OperationResult } from '@grove/wire';
 
 /**
  * Translates between the paths of a client, whose root is the chroot, and the paths of the cluster. A client without a chroot has null

@@ -1,7 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions } from './index';
-import type { SessionOptions } from './index';
+import { SessionCore, defaultSessionOptions, type SessionOptions } from './index';
 
 const OWN = 'aaaaaaaa-1111-4111-8111-111111111111';
 const FOREIGN = 'bbbbbbbb-2222-4222-8222-222222222222';

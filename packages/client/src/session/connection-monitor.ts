@@ -1,14 +1,12 @@
 import type { ConnectionAttempt } from './connection-attempt';
 import type { EndpointRotation } from './endpoint-rotation';
-import { livenessLimits } from './liveness-limits';
-import type { LivenessLimits } from './liveness-limits';
+import { livenessLimits, type LivenessLimits } from './liveness-limits';
 import type { PendingRequests } from './pending-requests';
 import { STALL_MS } from './ping-tracker';
 import type { ClientClock, ClientTransport, TimerHandle } from './ports';
 import type { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
-import { SessionRenewer } from './session-renewer';
-import type { RenewedSession } from './session-renewer';
+import { SessionRenewer, type RenewedSession } from './session-renewer';
 import type { Confirmation } from './session-state';
 import type { WatchRegistry } from './watch-registry';
 

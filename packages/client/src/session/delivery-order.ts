@@ -1,5 +1,4 @@
-import { SessionResponseReader } from '@grove/wire';
-import type { ItemHold, SessionResponseVisitor } from '@grove/wire';
+import { SessionResponseReader, type ItemHold, type SessionResponseVisitor } from '@grove/wire';
 import type { ClientClock } from './ports';
 
 /**

@@ -1,8 +1,6 @@
-import { encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { encodeOperation, type Operation } from '@grove/wire';
 import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions } from './index';
-import type { SessionState } from './index';
+import { SessionCore, defaultSessionOptions, type SessionState } from './index';
 
 const STEP_MS = 10;
 

@@ -1,5 +1,12 @@
-import { OperationField, decodeResult, operationTypeOf } from '@grove/wire';
-import type { AnswerView, OperationSlice, OperationResult, OperationType } from '@grove/wire';
+import {
+  OperationField,
+  decodeResult,
+  operationTypeOf,
+  type AnswerView,
+  type OperationResult,
+  type OperationSlice,
+  type OperationType,
+} from '@grove/wire';
 import type { Chroot } from './chroot';
 import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';

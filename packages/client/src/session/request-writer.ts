@@ -1,7 +1,6 @@
 import { ErrorCode, SessionRequestBuilder } from '@grove/wire';
 import type { ConnectionAttempt } from './connection-attempt';
-import type { PendingRequests } from './pending-requests';
-import type { PendingRequest } from './pending-requests';
+import type { PendingRequest, PendingRequests } from './pending-requests';
 import type { ClientConnection } from './ports';
 import type { ReadOnlyLogins } from './read-only-logins';
 import { PLACEHOLDER_WRITE, describeTooLarge } from './request-size';

@@ -1,8 +1,6 @@
-import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions } from './index';
-import type { SessionOptions, SessionState, SessionWatchEvent } from './index';
+import { SessionCore, defaultSessionOptions, type SessionOptions, type SessionState, type SessionWatchEvent } from './index';
 
 function setUp(options: Partial<SessionOptions> = {}) {
   const clock = new FakeClock();

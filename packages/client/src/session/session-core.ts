@@ -1,33 +1,46 @@
-import { ErrorCode, closeOperation, clusterIdOf, decodeOperation, errorName, isKnownEvent } from '@grove/wire';
-import type { AnswerView, KnownEvent, MultiPart, Operation, OperationType, SessionResponseVisitor, SessionStarted } from '@grove/wire';
+import {
+  ErrorCode,
+  closeOperation,
+  clusterIdOf,
+  decodeOperation,
+  errorName,
+  isKnownEvent,
+  type AnswerView,
+  type KnownEvent,
+  type MultiPart,
+  type Operation,
+  type OperationType,
+  type SessionResponseVisitor,
+  type SessionStarted,
+} from '@grove/wire';
 import { detachEvent } from './buffer-views';
 import { Chroot } from './chroot';
-import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
-import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
+import {
+  ClusterMismatchError,
+  describeMismatch,
+  pinnedCluster,
+  type ExpectedCluster,
+  type ReportedCluster,
+} from './cluster-mismatch-error';
 import { ConnectionAttempt } from './connection-attempt';
 import { ConnectionMonitor } from './connection-monitor';
-import { withEventAccessors } from './data-accessors';
-import type { EventAccessors } from './data-accessors';
-import { DeliveryOrder } from './delivery-order';
-import type { ResponseHandler } from './delivery-order';
+import { withEventAccessors, type EventAccessors } from './data-accessors';
+import { DeliveryOrder, type ResponseHandler } from './delivery-order';
 import { EndpointRotation } from './endpoint-rotation';
 import { ForeignStreak } from './foreign-streak';
 import { needsAccessors, reachesApplication } from './internal-listeners';
 import { guard, throwLater } from './listener-errors';
 import { OvertakenReads } from './overtaken-reads';
-import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
-import type { PendingRequest, RequestCallback } from './pending-requests';
+import { Answer, CallbackRequest, PendingRequests, type PendingRequest, type RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { ReadOnlyLogins } from './read-only-logins';
 import { operationBytesMax } from './request-size';
 import { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
-import { Confirmation } from './session-state';
-import type { SessionState, StateListener } from './session-state';
+import { Confirmation, type SessionState, type StateListener } from './session-state';
 import { StateNotifier } from './state-notifier';
 import { WatchPosition } from './watch-position';
-import { WatchRegistry } from './watch-registry';
-import type { PersistentTarget, SessionWatchEvent, WatchListener } from './watch-registry';
+import { WatchRegistry, type PersistentTarget, type SessionWatchEvent, type WatchListener } from './watch-registry';
 import { beginWatchReplay } from './watch-replay';
 
 const CLOSED_MESSAGE = 'the client was closed';

@@ -1,8 +1,7 @@
 import { encodeOperation } from '@grove/wire';
 import type { Chroot } from './chroot';
 import { guard } from './listener-errors';
-import { CallbackRequest } from './pending-requests';
-import type { PendingRequest, RequestCallback } from './pending-requests';
+import { CallbackRequest, type PendingRequest, type RequestCallback } from './pending-requests';
 import type { ClientClock } from './ports';
 import type { WatchPosition } from './watch-position';
 import type { WatchRegistry } from './watch-registry';

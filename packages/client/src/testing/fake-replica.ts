@@ -1,6 +1,14 @@
-import { SessionResponseBuilder, decodeOperation, encodeAnswer, visitSessionRequest, withClusterId, encodeMessage } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
-import type { Operation, OperationResult } from '@grove/wire';
+import {
+  SessionResponseBuilder,
+  decodeOperation,
+  encodeAnswer,
+  encodeMessage,
+  visitSessionRequest,
+  withClusterId,
+  type EncodedEventDetails,
+  type Operation,
+  type OperationResult,
+} from '@grove/wire';
 import type { ClientClock, ClientConnection, ClientTransport, ConnectionEvents } from '../session';
 
 /** A clock that tests advance manually. */

@@ -1,36 +1,40 @@
-import { Server, ServerCredentials, Metadata } from '@grpc/grpc-js';
-import type { MethodDefinition, ServerDuplexStream, ServerWritableStream, ServiceDefinition } from '@grpc/grpc-js';
+import {
+  Metadata,
+  Server,
+  ServerCredentials,
+  type MethodDefinition,
+  type ServerDuplexStream,
+  type ServerWritableStream,
+  type ServiceDefinition,
+} from '@grpc/grpc-js';
 import {
   ErrorCode,
+  ErrorTrailer,
   SessionResponseBuilder,
+  decodeMessage,
   decodeOperation,
   encodeAnswer,
+  encodeMessage,
   encodeStatusDetails,
   errorName,
   grpcStatusOf,
-  visitSessionRequest,
-  encodeMessage,
-  decodeMessage,
-  membershipChangeIn,
-  ErrorTrailer,
   isTransient,
-} from '@grove/wire';
-import type {
-  ClusterMember,
-  DryRun,
-  Membership,
-  MembershipChange,
-  Operation,
-  SavedSnapshotHeader,
-  WatchEvent,
-  WatchRequest,
-  CallOptions,
+  membershipChangeIn,
+  visitSessionRequest,
+  type CallOptions,
+  type ClusterMember,
+  type DryRun,
+  type Membership,
+  type MembershipChange,
+  type Operation,
+  type SavedSnapshotHeader,
+  type WatchEvent,
+  type WatchRequest,
 } from '@grove/wire';
 import { asBuffer, identity, methods } from '../grpc-channel';
 import { stubOf } from '../stubs';
 import { FakeHistory } from './fake-history';
-import { FakeTree } from './fake-tree';
-import type { FakeZnode } from './fake-tree';
+import { FakeTree, type FakeZnode } from './fake-tree';
 
 function method(path: string, isRequestStream: boolean, isResponseStream: boolean): MethodDefinition<Buffer, Buffer> {
   return {

@@ -1,6 +1,18 @@
 import { createHash } from 'node:crypto';
-import { ErrorCode, KEEP_LIMIT, Right } from '@grove/wire';
-import type { Acl, Identity, MultiPart, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
+import {
+  ErrorCode,
+  KEEP_LIMIT,
+  Right,
+  type Acl,
+  type Identity,
+  type MultiPart,
+  type NodeKind,
+  type Operation,
+  type OperationResult,
+  type Quota,
+  type ReadPart,
+  type Stat,
+} from '@grove/wire';
 
 export interface FakeZnode {
   data: Uint8Array;

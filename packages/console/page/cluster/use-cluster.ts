@@ -1,5 +1,13 @@
-import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
-import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
+import {
+  diagnoseCluster,
+  highestCommitIndex,
+  isResponding,
+  laggingReplicas,
+  overviewOf,
+  type ClusterFinding,
+  type ClusterOverview,
+  type ProbedReplica,
+} from '@grove/diagnosis';
 import { CallError } from '../calls';
 import { Store } from '../store';
 import { ActivityLog, type Activity } from './activity';

@@ -1,5 +1,4 @@
-import { addSession, type KnownSession } from '@grove/diagnosis';
-import type { ProbeFailure } from '@grove/diagnosis';
+import { addSession, type KnownSession, type ProbeFailure } from '@grove/diagnosis';
 import { queryReplica, clusterMembers } from '../cluster/query-replicas';
 
 /** Number of ephemeral znode paths shown in each row of the session table. The details panel of a session loads more paths. */

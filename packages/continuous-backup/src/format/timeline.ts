@@ -1,19 +1,35 @@
 import { PassThrough } from 'node:stream';
-import { BackupError, readBackupStream, streamBackup } from '@grove/backup';
-import type { BackupHeader } from '@grove/backup';
+import { BackupError, readBackupStream, streamBackup, type BackupHeader } from '@grove/backup';
 import type { Block } from '@grove/raft';
 import type { SnapshotLoader, Tree } from '@grove/tree';
 import { SettingError } from '../storage/location';
-import { MissingObjectError, ObjectError, StorageError, WrongIdentityError, messageOf } from '../storage/object-storage';
-import type { ObjectStorage } from '../storage/object-storage';
+import {
+  MissingObjectError,
+  ObjectError,
+  StorageError,
+  WrongIdentityError,
+  messageOf,
+  type ObjectStorage,
+} from '../storage/object-storage';
 import type { Cipher } from './encryption';
-import { decodeHead, encodeHead } from './head-codec';
-import type { Head } from './head-codec';
+import { decodeHead, encodeHead, type Head } from './head-codec';
 import { decodeLog, encodeLog } from './log-codec';
 import { logPath } from './log-path';
-import { ENCRYPTED_SUFFIX, HEADS, LOGS, RENAME_BACK, SNAPSHOTS } from './object-names';
-import { headKey, leadingNumber, padded, parseLogName, parseSnapshotName, timelineName } from './object-names';
-import type { LogObject, SnapshotObject } from './object-names';
+import {
+  ENCRYPTED_SUFFIX,
+  HEADS,
+  LOGS,
+  RENAME_BACK,
+  SNAPSHOTS,
+  headKey,
+  leadingNumber,
+  padded,
+  parseLogName,
+  parseSnapshotName,
+  timelineName,
+  type LogObject,
+  type SnapshotObject,
+} from './object-names';
 
 export interface LoadedSnapshot {
   readonly header: BackupHeader;

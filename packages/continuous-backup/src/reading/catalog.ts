@@ -1,6 +1,5 @@
 import type { Head } from '../format/head-codec';
-import { HEADS, LOGS, SNAPSHOTS, padded } from '../format/object-names';
-import type { LogObject, SnapshotObject } from '../format/object-names';
+import { HEADS, LOGS, SNAPSHOTS, padded, type LogObject, type SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
 import type { Point } from './moment';
 

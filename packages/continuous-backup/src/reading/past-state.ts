@@ -1,7 +1,5 @@
-import { whyOutdated } from '@grove/backup';
-import type { BackupHeader } from '@grove/backup';
-import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader } from '@grove/engine';
-import type { EngineOptions } from '@grove/engine';
+import { whyOutdated, type BackupHeader } from '@grove/backup';
+import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader, type EngineOptions } from '@grove/engine';
 import { openBlock } from '@grove/storage';
 import type { SnapshotLoader, Tree } from '@grove/tree';
 import { covers, logPath } from '../format/log-path';
@@ -9,8 +7,7 @@ import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { LoadedSnapshot } from '../format/timeline';
 import { MissingObjectError, ObjectError, WrongIdentityError } from '../storage/object-storage';
 import type { Catalog } from './catalog';
-import { pointText } from './moment';
-import type { Moment, Point } from './moment';
+import { pointText, type Moment, type Point } from './moment';
 import { readLogs } from './read-ahead';
 
 /** An error message names at most this many objects. */

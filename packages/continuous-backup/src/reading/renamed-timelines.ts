@@ -1,6 +1,5 @@
 import { HEADS, LOGS, SNAPSHOTS, clusterIdOf, parseSnapshotName } from '../format/object-names';
-import { StorageError } from '../storage/object-storage';
-import type { ObjectStorage } from '../storage/object-storage';
+import { StorageError, type ObjectStorage } from '../storage/object-storage';
 
 /** A timeline under a name that readers do not accept. */
 export interface RenamedTimeline {

@@ -3,10 +3,8 @@ import { covers } from '../format/log-path';
 import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
 import { MissingObjectError, ObjectError, WrongIdentityError } from '../storage/object-storage';
-import { periodsOf } from './catalog';
-import type { Catalog, Period } from './catalog';
-import { UnrecoverableError, newLoader, readState, wrongIdentity } from './past-state';
-import type { ReadOptions } from './past-state';
+import { periodsOf, type Catalog, type Period } from './catalog';
+import { UnrecoverableError, newLoader, readState, wrongIdentity, type ReadOptions } from './past-state';
 import { readLogs } from './read-ahead';
 
 export interface Verification {

@@ -1,5 +1,4 @@
-import { ENCRYPTED_SUFFIX, logObject } from '../format/object-names';
-import type { LogObject } from '../format/object-names';
+import { ENCRYPTED_SUFFIX, logObject, type LogObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
 import { deleteCovered } from './retention';
 

@@ -1,5 +1,4 @@
-import { HEADS, LOGS, SNAPSHOTS, leadingNumber } from '../format/object-names';
-import type { SnapshotObject } from '../format/object-names';
+import { HEADS, LOGS, SNAPSHOTS, leadingNumber, type SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
 
 const SNAPSHOT_INTERVAL_MS_MAX = 6 * 3_600_000;

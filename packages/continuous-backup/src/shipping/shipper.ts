@@ -3,8 +3,7 @@ import type { Cipher } from '../format/encryption';
 import { timelineName } from '../format/object-names';
 import { Timeline } from '../format/timeline';
 import type { ObjectStorage } from '../storage/object-storage';
-import { TermShipper } from './term-shipper';
-import type { ShippingDeps } from './term-shipper';
+import { TermShipper, type ShippingDeps } from './term-shipper';
 
 /** How often the shipper checks for a change of leadership and for a purge. */
 const POLL_MS = 500;

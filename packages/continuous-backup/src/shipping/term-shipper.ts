@@ -1,10 +1,8 @@
 import type { FeedPosition, FeedStatus } from '@grove/engine';
 import { logPath } from '../format/log-path';
-import { logObject, snapshotObject } from '../format/object-names';
-import type { SnapshotObject } from '../format/object-names';
+import { logObject, snapshotObject, type SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
-import { HeadWriter } from './head-writer';
-import type { Timers } from './head-writer';
+import { HeadWriter, type Timers } from './head-writer';
 import { LogMerger } from './log-merger';
 import { prune, snapshotIntervalMs } from './retention';
 import type { ShippingSource } from './shipping-source';

@@ -2,8 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { AtomicFile } from '@grove/backup';
-import { MissingObjectError } from './object-storage';
-import type { ObjectBody, ObjectStorage } from './object-storage';
+import { MissingObjectError, type ObjectBody, type ObjectStorage } from './object-storage';
 
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';
 

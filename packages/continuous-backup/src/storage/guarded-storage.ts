@@ -1,7 +1,5 @@
-import { ObjectError, StalledError } from './object-storage';
-import type { ObjectBody, ObjectStorage } from './object-storage';
-import { explain } from './storage-remedies';
-import type { S3Target } from './storage-remedies';
+import { ObjectError, StalledError, type ObjectBody, type ObjectStorage } from './object-storage';
+import { explain, type S3Target } from './storage-remedies';
 
 /** Wraps a storage so that every failure names the object, and no request waits for longer than `stallMs` without progress. */
 export class GuardedStorage implements ObjectStorage {

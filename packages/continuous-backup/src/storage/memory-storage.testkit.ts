@@ -1,5 +1,4 @@
-import { MissingObjectError } from './object-storage';
-import type { ObjectStorage } from './object-storage';
+import { MissingObjectError, type ObjectStorage } from './object-storage';
 
 /** Returns a storage that keeps its objects in `objects`. */
 export function memoryStorage(objects = new Map<string, Uint8Array>()): ObjectStorage {

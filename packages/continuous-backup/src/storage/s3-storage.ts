@@ -1,12 +1,17 @@
 import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand, paginateListObjectsV2 } from '@aws-sdk/client-s3';
-import type { GetObjectCommandOutput, S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  PutObjectCommand,
+  paginateListObjectsV2,
+  type GetObjectCommandOutput,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { GuardedStorage } from './guarded-storage';
 import type { S3Options } from './location';
-import { MissingObjectError } from './object-storage';
-import type { ObjectBody, ObjectStorage } from './object-storage';
+import { MissingObjectError, type ObjectBody, type ObjectStorage } from './object-storage';
 import { createClient, isDirectoryBucket } from './s3-client';
 import { Attempts, S3Retries } from './s3-retries';
 import { VersionCleaner } from './s3-versions';

@@ -1,5 +1,4 @@
-import { DeleteObjectCommand, ListObjectVersionsCommand } from '@aws-sdk/client-s3';
-import type { ListObjectVersionsRequest, S3Client } from '@aws-sdk/client-s3';
+import { DeleteObjectCommand, ListObjectVersionsCommand, type ListObjectVersionsRequest, type S3Client } from '@aws-sdk/client-s3';
 import { messageOf } from './object-storage';
 import type { WriterOptions } from './writer-options';
 

@@ -1,6 +1,5 @@
 import type { Block } from '@grove/raft';
-import { bodyOf, openChunk } from '@grove/storage';
-import type { SnapshotInfo } from '@grove/storage';
+import { bodyOf, openChunk, type SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
 import { BlockBodyReader, toStoredLineage } from '@grove/wire';
 import type { BackupFeedApi, FeedBlocks, FeedPosition, FeedSnapshot, FeedSnapshotHeader, FeedStatus } from '../backup-feed-api';

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ErrorCode } from '@grove/wire';
-import type { SessionsPage, ListSessionsRequest } from '@grove/wire';
+import { ErrorCode, type ListSessionsRequest, type SessionsPage } from '@grove/wire';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';

@@ -1,8 +1,21 @@
 import type { ReplicaId } from '@grove/raft';
-import { ZOOKEEPER_MARKER } from '@grove/tree';
-import type { PolicyView, ReadOutcome } from '@grove/tree';
-import { CauseMessage, ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { Operation, QuotaUse, ResultOf, SessionsPage, ListSessionsRequest, Stat, Traffic, TrafficShare, UnaryKind } from '@grove/wire';
+import { ZOOKEEPER_MARKER, type PolicyView, type ReadOutcome } from '@grove/tree';
+import {
+  CauseMessage,
+  ErrorCode,
+  childrenTokenUpTo,
+  decodeUnaryAnswer,
+  encodeOperation,
+  type ListSessionsRequest,
+  type Operation,
+  type QuotaUse,
+  type ResultOf,
+  type SessionsPage,
+  type Stat,
+  type Traffic,
+  type TrafficShare,
+  type UnaryKind,
+} from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';

@@ -1,5 +1,4 @@
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 function running(count = 3): { readonly cluster: TestCluster; readonly leader: TestReplica; readonly others: readonly TestReplica[] } {
   const cluster = new TestCluster(count);

@@ -3,8 +3,7 @@ import { ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const SECRET = 'a-secret-that-was-deleted';
 const anonymous: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };

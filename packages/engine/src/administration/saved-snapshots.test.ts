@@ -1,14 +1,11 @@
-import { SnapshotLoader } from '@grove/tree';
-import type { Tree } from '@grove/tree';
-import { ErrorCode, decodeMessage } from '@grove/wire';
-import type { SavedSnapshotHeader } from '@grove/wire';
+import { SnapshotLoader, type Tree } from '@grove/tree';
+import { ErrorCode, decodeMessage, type SavedSnapshotHeader } from '@grove/wire';
 import type { MembershipCall } from '../api';
 import { defaultEngineOptions } from '../defaults';
 import type { EngineOptions } from '../options';
 import { treeOptions } from '../snapshots/tree-options';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const MIB = 1024 * 1024;
 const CHUNK_ROWS = 0x63;

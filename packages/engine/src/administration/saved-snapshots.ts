@@ -1,5 +1,4 @@
-import { openChunk } from '@grove/storage';
-import type { SnapshotInfo } from '@grove/storage';
+import { openChunk, type SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
 import { CauseMessage, ErrorCode, toStoredLineage, encodeMessage } from '@grove/wire';
 import type { MembershipCall, PartSink } from '../api';

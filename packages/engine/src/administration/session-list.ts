@@ -1,5 +1,4 @@
-import { redactSessionNames } from '@grove/tree';
-import type { SessionView, Tree } from '@grove/tree';
+import { redactSessionNames, type SessionView, type Tree } from '@grove/tree';
 import type { SessionDetails, SessionsPage, ListSessionsRequest } from '@grove/wire';
 import type { Context } from '../context';
 

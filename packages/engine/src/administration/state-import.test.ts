@@ -1,14 +1,20 @@
 import { createHash } from 'node:crypto';
 import { importedSecretHash } from '@grove/tree';
-import { ErrorCode, IMPORT_SOURCE_ZXID_MAX, POLICY_PATH, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { ImportBatch, ImportChange } from '@grove/wire';
+import {
+  ErrorCode,
+  IMPORT_SOURCE_ZXID_MAX,
+  POLICY_PATH,
+  decodeUnaryAnswer,
+  encodeOperation,
+  type ImportBatch,
+  type ImportChange,
+} from '@grove/wire';
 import type { SessionResult } from '../api';
 import type { EngineOptions } from '../options';
 import { importedZnode, requestImport } from '../testing/import-batches';
 import { ROOT } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const EPOCH = 2 ** 32;
 const SOURCE_ZXID = 14 * EPOCH + 4_169;

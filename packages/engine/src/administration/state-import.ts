@@ -1,6 +1,14 @@
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { CauseMessage, EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeUtf8, encodeMessage } from '@grove/wire';
-import type { ImportBatch, ImportedZnode } from '@grove/wire';
+import {
+  CauseMessage,
+  EntryKind,
+  ErrorCode,
+  IMPORT_SOURCE_ZXID_MAX,
+  encodeMessage,
+  encodeUtf8,
+  type ImportBatch,
+  type ImportedZnode,
+} from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
 import { skipFor } from '../log/index-skip';

@@ -1,8 +1,15 @@
-import { ByteWriter, ErrorCode, OperationField, PressureFlag, encodeOperation } from '@grove/wire';
-import type { CreateRequest, Operation, SetDataRequest } from '@grove/wire';
+import {
+  ByteWriter,
+  ErrorCode,
+  OperationField,
+  PressureFlag,
+  encodeOperation,
+  type CreateRequest,
+  type Operation,
+  type SetDataRequest,
+} from '@grove/wire';
 import { fakeContext } from '../testing/fake-context';
-import { Admission } from './admission';
-import type { Refusal } from './admission';
+import { Admission, type Refusal } from './admission';
 
 const limits = {
   maxDataBytes: 1000,

@@ -1,6 +1,13 @@
 import { OPERATION_LEVELS } from '@grove/tree';
-import type { OperationView } from '@grove/wire';
-import { ErrorCode, OperationField, byOperationField, decodeUtf8, OperationReader, FIRST_READ_FIELD } from '@grove/wire';
+import {
+  ErrorCode,
+  FIRST_READ_FIELD,
+  OperationField,
+  OperationReader,
+  byOperationField,
+  decodeUtf8,
+  type OperationView,
+} from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import { grows } from './growth';

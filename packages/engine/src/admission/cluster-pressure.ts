@@ -1,5 +1,4 @@
-import { electorateOf, isQuorum, votersOf } from '@grove/raft';
-import type { ReplicaId } from '@grove/raft';
+import { electorateOf, isQuorum, votersOf, type ReplicaId } from '@grove/raft';
 import { PressureFlag } from '@grove/wire';
 import type { Context } from '../context';
 

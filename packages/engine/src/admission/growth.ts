@@ -1,6 +1,5 @@
 import type { Tree } from '@grove/tree';
-import type { OperationReader, OperationView } from '@grove/wire';
-import { OperationField, PressureFlag, decodeUtf8 } from '@grove/wire';
+import { OperationField, PressureFlag, decodeUtf8, type OperationReader, type OperationView } from '@grove/wire';
 
 /** Operations that never increase resource usage, whatever their arguments. */
 const NEVER_GROWS: ReadonlySet<number> = new Set([

@@ -1,5 +1,4 @@
-import { answerToUnaryResponse, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { answerToUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 

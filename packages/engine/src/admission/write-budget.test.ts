@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { MultiPart, Operation } from '@grove/wire';
+import { ErrorCode, type MultiPart, type Operation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 

@@ -1,6 +1,5 @@
 import { ACL_BYTES_MAX, CREATED_PARENTS_MAX } from '@grove/tree';
-import type { OperationReader, OperationView } from '@grove/wire';
-import { ByteReader, NodeKindNumber, OperationField } from '@grove/wire';
+import { ByteReader, NodeKindNumber, OperationField, type OperationReader, type OperationView } from '@grove/wire';
 import { isWrite } from './admission';
 
 /** A znode's row, its share of the path index, and the record of its ACL. */

@@ -1,12 +1,10 @@
-import { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
-import type { Principal, ReadCaller } from '@grove/tree';
+import { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken, type Principal, type ReadCaller } from '@grove/tree';
 import { CauseMessage, ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import type { Verdict } from '../ports';
-import { SUPER_IDENTITY, authFailure } from './caller';
-import type { CallerResult } from './caller';
+import { SUPER_IDENTITY, authFailure, type CallerResult } from './caller';
 import { SuperuserGuesses } from './superuser-guesses';
 
 const EXPIRED = 'the token has expired; authenticate with a new token';

@@ -1,5 +1,4 @@
-import { withoutReplacedToken } from '@grove/tree';
-import type { PolicyView, Principal, ReadCaller, Tree } from '@grove/tree';
+import { withoutReplacedToken, type PolicyView, type Principal, type ReadCaller, type Tree } from '@grove/tree';
 import { POLICY_PATH, decodePolicy } from '@grove/wire';
 import type { QueryView } from '../ports';
 

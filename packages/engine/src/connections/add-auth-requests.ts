@@ -1,5 +1,4 @@
-import { EntryKind, ErrorCode, withRemedy, encodeMessage } from '@grove/wire';
-import type { RequestView } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeMessage, withRemedy, type RequestView } from '@grove/wire';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';

@@ -1,5 +1,4 @@
-import { clientDrainedBytes } from '../api';
-import type { ClientSink } from '../api';
+import { clientDrainedBytes, type ClientSink } from '../api';
 import type { EngineOptions } from '../options';
 import type { Clock } from '../ports';
 

@@ -1,5 +1,4 @@
-import { ErrorCode, SessionRequestBuilder, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { ImportChange } from '@grove/wire';
+import { ErrorCode, SessionRequestBuilder, encodeOperation, encodeUtf8, type ImportChange } from '@grove/wire';
 import type { SessionStream } from '../api';
 import { requestImport } from '../testing/import-batches';
 import { ROOT } from '../testing/member-commands';

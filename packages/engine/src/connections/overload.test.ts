@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, type Operation } from '@grove/wire';
 import type { SessionStream } from '../api';
 import { EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';

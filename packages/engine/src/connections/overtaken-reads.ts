@@ -1,13 +1,10 @@
-import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
-import type { ReadAtRequest, RequestView } from '@grove/wire';
+import { ErrorCode, OperationField, encodeAnswer, type ReadAtRequest, type RequestView } from '@grove/wire';
 import { QueryRights } from '../authentication/query-rights';
 import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import type { PastZnodes } from '../ports';
-import { readPast } from '../reads/past-read';
-import type { PastAnswer } from '../reads/past-read';
-import { readWork } from '../reads/read-budget';
-import type { WaitingReader } from '../reads/read-budget';
+import { readPast, type PastAnswer } from '../reads/past-read';
+import { readWork, type WaitingReader } from '../reads/read-budget';
 import { resultFieldOf, zxidOf } from '../responses/empty-answer';
 import { HeldRequests } from './held-requests';
 import { wasRejected } from './request-gate';

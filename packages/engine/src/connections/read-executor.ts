@@ -1,6 +1,5 @@
 import type { ReadOutcome } from '@grove/tree';
-import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy } from '@grove/wire';
-import type { SessionResponseBuilder } from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy, type SessionResponseBuilder } from '@grove/wire';
 import type { Context } from '../context';
 import { readWork } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
@@ -9,12 +8,10 @@ import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import { missedSince } from '../watches/past-watch';
 import { decodeAddWatch } from '../watches/watch-requests';
-import { impossibleAt } from './overtaken-reads';
-import type { OvertakenRead } from './overtaken-reads';
+import { impossibleAt, type OvertakenRead } from './overtaken-reads';
 import type { SessionWatcher } from './session-watcher';
 import type { SessionConnection } from './session-connection';
-import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
-import type { WatchContext } from './watch-operations';
+import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches, type WatchContext } from './watch-operations';
 
 /** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
 export const FRAME_BYTES_MAX = 512 * 1024;

@@ -1,5 +1,4 @@
-import { ErrorCode, OperationField } from '@grove/wire';
-import type { RequestView } from '@grove/wire';
+import { ErrorCode, OperationField, type RequestView } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { Context } from '../context';
 import { rateLimitMessage } from '../fairness/fair-scheduler';

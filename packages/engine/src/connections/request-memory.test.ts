@@ -1,5 +1,4 @@
-import { ErrorCode, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, encodeOperation, type Operation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 

@@ -1,9 +1,6 @@
-import { zxidOfPreviousPage } from '@grove/tree';
-import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, visitSessionRequest } from '@grove/wire';
-import type { RequestView, SessionRequestVisitor } from '@grove/wire';
-import { isWrite, throttled } from '../admission/admission';
-import type { Refusal } from '../admission/admission';
+import { zxidOfPreviousPage, type Outcome, type ReadCaller } from '@grove/tree';
+import { EntryKind, ErrorCode, OperationField, visitSessionRequest, type RequestView, type SessionRequestVisitor } from '@grove/wire';
+import { isWrite, throttled, type Refusal } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
 import type { Context } from '../context';
@@ -23,10 +20,8 @@ import { RequestGate, wasRejected } from './request-gate';
 import { QueuedKind, RequestQueue } from './request-queue';
 import { SessionLogin } from './session-login';
 import { SessionReads } from './session-reads';
-import { SessionReplay } from './session-replay';
-import type { ReplayDeps } from './session-replay';
-import { SessionStart } from './session-start';
-import type { StartedSession } from './session-start';
+import { SessionReplay, type ReplayDeps } from './session-replay';
+import { SessionStart, type StartedSession } from './session-start';
 import type { SessionWatcher } from './session-watcher';
 import { SessionWrites } from './session-writes';
 

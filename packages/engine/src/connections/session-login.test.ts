@@ -10,8 +10,9 @@ import {
   encodeUtf8,
   errorName,
   rightNames,
+  type AccessRule,
+  type Operation,
 } from '@grove/wire';
-import type { AccessRule, Operation } from '@grove/wire';
 import type { Verifier } from '../ports';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';

@@ -1,6 +1,5 @@
 import type { PolicyView } from '@grove/tree';
-import { CauseMessage, ErrorCode } from '@grove/wire';
-import type { RequestView } from '@grove/wire';
+import { CauseMessage, ErrorCode, type RequestView } from '@grove/wire';
 import type { Credential, StreamOptions } from '../api';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';

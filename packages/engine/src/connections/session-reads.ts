@@ -1,16 +1,13 @@
-import { ErrorCode, OperationField } from '@grove/wire';
-import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import { ErrorCode, OperationField, type RequestView, type SessionResponseBuilder } from '@grove/wire';
 import { REQUEST_MEMORY_FULL } from '../admission/admission';
 import type { Context } from '../context';
 import { outdatedReadRefusal } from '../reads/outdated-state';
-import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
-import type { WaitingReader } from '../reads/read-budget';
+import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance, type WaitingReader } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import type { ClientBacklog } from './client-backlog';
 import { FRAME_BYTES_MAX, ReadExecutor } from './read-executor';
-import { QueuedKind } from './request-queue';
-import type { QueuedKindNumber, RequestQueue } from './request-queue';
+import { QueuedKind, type QueuedKindNumber, type RequestQueue } from './request-queue';
 import type { SessionConnection } from './session-connection';
 
 const TOO_MANY_BLOCKING_READS = 'too many reads are queued before a write in this session: wait for their responses before writing';

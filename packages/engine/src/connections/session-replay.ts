@@ -1,16 +1,21 @@
 import { requestedValuesOf, type ReadCaller } from '@grove/tree';
-import { END_OF_ZXID, ErrorCode, OperationField, decodeWatchResponse } from '@grove/wire';
-import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import { END_OF_ZXID, ErrorCode, OperationField, decodeWatchResponse, type RequestView, type SessionResponseBuilder } from '@grove/wire';
 import type { Context } from '../context';
 import type { ChangePosition, MissedEventsPort, MissedWatch } from '../ports';
 import type { WaitingReader } from '../reads/read-budget';
-import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isInMemoryWithValues, isOnDisk } from '../watches/disk-replay';
-import type { ReplayClient } from '../watches/disk-replay';
+import {
+  DiskReplay,
+  eventsField,
+  firstMissedZxid,
+  isInMemory,
+  isInMemoryWithValues,
+  isOnDisk,
+  type ReplayClient,
+} from '../watches/disk-replay';
 import { MemoryReplay, hasFewValuesAfter } from '../watches/memory-replay';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import { isPersistent, positionOf } from '../watches/watch-rearm';
-import { decodeSetWatches } from '../watches/watch-requests';
-import type { SetWatches, WatchToSet } from '../watches/watch-requests';
+import { decodeSetWatches, type SetWatches, type WatchToSet } from '../watches/watch-requests';
 import type { ClientBacklog } from './client-backlog';
 import { HeldEvents } from './held-events';
 import { HeldRequests } from './held-requests';

@@ -1,7 +1,5 @@
-import { ZOOKEEPER_MARKER, importedSecretHash, isMarker } from '@grove/tree';
-import type { Outcome } from '@grove/tree';
-import { EntryKind, ErrorCode, isMigrating, encodeMessage } from '@grove/wire';
-import type { EntryFields } from '@grove/wire';
+import { ZOOKEEPER_MARKER, importedSecretHash, isMarker, type Outcome } from '@grove/tree';
+import { EntryKind, ErrorCode, encodeMessage, isMigrating, type EntryFields } from '@grove/wire';
 import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';

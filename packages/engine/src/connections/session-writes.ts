@@ -1,12 +1,10 @@
-import { EntryKind } from '@grove/wire';
-import type { RequestView } from '@grove/wire';
+import { EntryKind, type RequestView } from '@grove/wire';
 import type { Refusal } from '../admission/admission';
 import type { Context } from '../context';
 import { slotsOf } from '../fairness/identity-share';
 import { NO_OWNER, NOOP_ENTRY } from '../log/forwarder';
 import type { RequestGate } from './request-gate';
-import { QueuedKind } from './request-queue';
-import type { RequestQueue } from './request-queue';
+import { QueuedKind, type RequestQueue } from './request-queue';
 import type { SessionConnection } from './session-connection';
 import { hasTooManyStoredAnswers } from './stored-answers';
 

@@ -1,8 +1,6 @@
-import { ErrorCode, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { MultiPart, Operation } from '@grove/wire';
-import { TestClient, create } from '../testing/test-client';
+import { ErrorCode, encodeOperation, encodeUtf8, type MultiPart, type Operation } from '@grove/wire';
+import { TestClient, create, type TestAnswer } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
-import type { TestAnswer } from '../testing/test-client';
 
 function cluster(size = 3, overrides = {}, seed = 1): TestCluster {
   const testCluster = new TestCluster(size, overrides, seed);

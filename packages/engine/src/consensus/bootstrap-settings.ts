@@ -1,6 +1,5 @@
 /** The settings on which the initial members of a new cluster must agree. */
-import { digestFingerprint } from '@grove/wire';
-import type { ControlMessage } from '@grove/wire';
+import { digestFingerprint, type ControlMessage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 
 export type Probe = Extract<ControlMessage, { type: 'probe' }>;

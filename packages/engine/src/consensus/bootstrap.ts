@@ -1,8 +1,6 @@
 import type { ClusterConfig, Member, ReplicaId } from '@grove/raft';
-import { decodeConfig, encodeConfig } from '@grove/storage';
-import type { BootstrapDecision, LogStore } from '@grove/storage';
-import { BOOTSTRAP_LINEAGE, encodeControl } from '@grove/wire';
-import type { ControlMessage, Lineage } from '@grove/wire';
+import { decodeConfig, encodeConfig, type BootstrapDecision, type LogStore } from '@grove/storage';
+import { BOOTSTRAP_LINEAGE, encodeControl, type ControlMessage, type Lineage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { bootstrapSettingsOf, differenceFrom, type Probe } from './bootstrap-settings';

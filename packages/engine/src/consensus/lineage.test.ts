@@ -1,6 +1,5 @@
 import type { PeerStatus } from '../ports';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { statusByLineage } from './lineage';
 
 function started(seed: number): TestCluster {

@@ -1,5 +1,4 @@
-import { BOOTSTRAP_LINEAGE } from '@grove/wire';
-import type { Affiliation, Lineage } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE, type Affiliation, type Lineage } from '@grove/wire';
 import type { PeerIdentity, PeerStatus } from '../ports';
 
 /**

@@ -1,5 +1,4 @@
-import { MOVED_GRACE_MS } from '@grove/raft';
-import type { ClusterConfig, ReplicaId } from '@grove/raft';
+import { MOVED_GRACE_MS, type ClusterConfig, type ReplicaId } from '@grove/raft';
 
 export interface PeerAddress {
   readonly id: ReplicaId;

@@ -1,8 +1,18 @@
 import type { Block, LogPosition, Message } from '@grove/raft';
-import { CONFIRMED, UNCONFIRMED, blockCodec, decodeConfig, openBlock } from '@grove/storage';
-import type { Provenance } from '@grove/storage';
-import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeControl, encodeSnapshot } from '@grove/wire';
-import type { AppendMessage, ControlMessage, DigestSamples, PeerProgress, SnapshotMessage } from '@grove/wire';
+import { CONFIRMED, UNCONFIRMED, blockCodec, decodeConfig, openBlock, type Provenance } from '@grove/storage';
+import {
+  decodeAppend,
+  decodeControl,
+  decodeSnapshot,
+  encodeAppend,
+  encodeControl,
+  encodeSnapshot,
+  type AppendMessage,
+  type ControlMessage,
+  type DigestSamples,
+  type PeerProgress,
+  type SnapshotMessage,
+} from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
 export interface EncodedPeerMessage {

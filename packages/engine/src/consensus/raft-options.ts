@@ -1,5 +1,4 @@
-import { Raft } from '@grove/raft';
-import type { RaftOptions } from '@grove/raft';
+import { Raft, type RaftOptions } from '@grove/raft';
 import { blockCodec } from '@grove/storage';
 import type { Context } from '../context';
 import type { EngineOptions } from '../options';

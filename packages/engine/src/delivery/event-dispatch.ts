@@ -1,5 +1,4 @@
-import { EventType, WatchTable } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
+import { EventType, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
 import { END_OF_ZXID, POLICY_PATH, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../connections/session-watcher';
 import type { Context } from '../context';

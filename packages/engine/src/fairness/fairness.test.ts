@@ -1,11 +1,9 @@
 import { encodeLogin, openerMarkers } from '@grove/tree';
-import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, decodeUnaryAnswer, encodeOperation, type Operation } from '@grove/wire';
 import type { Caller } from '../api';
 import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { identityName } from './identity-name';
 
 const FLOODER: Caller = { identities: ['ip:10.0.0.1'] };

@@ -1,5 +1,4 @@
-import { decodeLogin, isLogin, parseOpenerMarker } from '@grove/tree';
-import type { ReadCaller, Tree } from '@grove/tree';
+import { decodeLogin, isLogin, parseOpenerMarker, type ReadCaller, type Tree } from '@grove/tree';
 import { SUPER_IDENTITY } from '../authentication/caller';
 
 /**

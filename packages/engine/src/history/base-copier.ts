@@ -1,8 +1,6 @@
 import type { LogPosition } from '@grove/raft';
-import { openChunk, sealChunk } from '@grove/storage';
-import type { SnapshotInfo } from '@grove/storage';
-import { summaryOf } from '@grove/tree';
-import type { Tree } from '@grove/tree';
+import { openChunk, sealChunk, type SnapshotInfo } from '@grove/storage';
+import { summaryOf, type Tree } from '@grove/tree';
 import type { Context } from '../context';
 import type { BaseSink, HistoryStore } from '../ports';
 

@@ -1,7 +1,6 @@
 import type { Block } from '@grove/raft';
 import type { ChangeColumns, ChangeReader, Tree } from '@grove/tree';
-import { EntryKind } from '@grove/wire';
-import type { EntryView } from '@grove/wire';
+import { EntryKind, type EntryView } from '@grove/wire';
 import type { RecordedChanges, SessionIdentities } from '../ports';
 
 /** A batch is full at the end of the block that reaches any of these limits. */

@@ -1,8 +1,7 @@
 import { ErrorCode, SessionRequestBuilder, encodeControl, visitSessionResponse } from '@grove/wire';
 import { memberContextOf } from '../testing/engine-context';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Enough writes to span the interval at which replicas compare their state checksums. */
 const WRITES = 1_200;

@@ -1,5 +1,4 @@
-import { CONFIRMED } from '@grove/storage';
-import type { Provenance } from '@grove/storage';
+import { CONFIRMED, type Provenance } from '@grove/storage';
 import type { Context } from '../context';
 import type { StateDigest } from '../snapshots/state-digest';
 import type { SnapshotApproval } from '../snapshots/snapshots';

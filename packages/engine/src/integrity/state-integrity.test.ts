@@ -1,13 +1,11 @@
 import { Field } from '@grove/tree/dist/memory/znode-columns';
 import type { TreeState } from '@grove/tree/dist/state/tree-state';
-import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8 } from '@grove/wire';
-import type { DigestSamples } from '@grove/wire';
+import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8, type DigestSamples } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { PeerChannel } from '../ports';
 import { contextOf, memberContextOf } from '../testing/engine-context';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { StateAudit } from './state-audit';
 
 const EVERY = 20;

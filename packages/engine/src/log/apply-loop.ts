@@ -1,5 +1,4 @@
-import { votersOf } from '@grove/raft';
-import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
+import { votersOf, type Block, type ClusterConfig, type LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { EntryView, Outcome, Tree } from '@grove/tree';
 import { BlockBodyReader, EntryKind, clusterIdText, encodeUtf8 } from '@grove/wire';

@@ -1,6 +1,5 @@
 import type { Disposition, Outcome } from '@grove/tree';
-import { EntryGroupBuilder, EntryKind, withNoops, withOriginEpoch } from '@grove/wire';
-import type { EntryFields } from '@grove/wire';
+import { EntryGroupBuilder, EntryKind, withNoops, withOriginEpoch, type EntryFields } from '@grove/wire';
 import type { Caller } from '../api';
 import type { Context } from '../context';
 

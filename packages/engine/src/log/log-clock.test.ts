@@ -1,7 +1,6 @@
 import { Feature } from '@grove/tree';
 import { fakeContext } from '../testing/fake-context';
-import { LogClock } from './log-clock';
-import type { BlockStamp } from './log-clock';
+import { LogClock, type BlockStamp } from './log-clock';
 
 const START_MS = 1_700_000_000_000;
 

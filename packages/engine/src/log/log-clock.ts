@@ -1,6 +1,5 @@
 import type { Context } from '../context';
-import { CLOCK_TOLERANCE_MS } from './voter-clocks';
-import type { ClockEvidence } from './voter-clocks';
+import { CLOCK_TOLERANCE_MS, type ClockEvidence } from './voter-clocks';
 
 /**
  * Limits how fast log time (the timestamps of log entries) catches up with the wall clocks. The correction is at most this fraction of the

@@ -1,6 +1,5 @@
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Block keys consist of `b` and the block's first index. */
 const isBlock = (key: Uint8Array): boolean => key[0] === 0x62;

@@ -3,8 +3,7 @@ import { bodyOf } from '@grove/storage';
 import type { Tree } from '@grove/tree';
 import { BlockBodyReader } from '@grove/wire';
 import type { Clock } from '../ports';
-import { ApplyLoop } from './apply-loop';
-import type { ApplyEvents } from './apply-loop';
+import { ApplyLoop, type ApplyEvents } from './apply-loop';
 
 /** The last zxid and the last cluster time to apply. Either may be Infinity. */
 export interface ReplayLimit {

@@ -1,7 +1,6 @@
 import { ErrorCode, encodeOperation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** An idle period that is longer than any write takes. */
 const QUIET_MS = 60_000;

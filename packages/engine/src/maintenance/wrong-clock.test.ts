@@ -3,8 +3,7 @@ import { VoterClocks } from '../log/voter-clocks';
 import { fakeContext } from '../testing/fake-context';
 import { ROOT } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const HOUR_MS = 3_600_000;
 

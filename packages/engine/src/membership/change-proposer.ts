@@ -1,7 +1,14 @@
-import { completed, electorateOf, isQuorum, stepTowards } from '@grove/raft';
-import type { ClusterConfig, ConfigRejection, Raft, ReplicaId } from '@grove/raft';
-import { ErrorCode, encodeMessage } from '@grove/wire';
-import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
+import {
+  completed,
+  electorateOf,
+  isQuorum,
+  stepTowards,
+  type ClusterConfig,
+  type ConfigRejection,
+  type Raft,
+  type ReplicaId,
+} from '@grove/raft';
+import { ErrorCode, encodeMessage, type ControlMessage, type DryRun, type MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
 import { applyChange, clusterMembers, isIncremental, versionOf } from './configuration-rules';
 

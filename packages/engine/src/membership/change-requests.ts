@@ -1,6 +1,5 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
-import { ErrorCode, encodeControl, encodeMembershipChange, decodeMessage } from '@grove/wire';
-import type { Membership, MembershipChange } from '@grove/wire';
+import { ErrorCode, decodeMessage, encodeControl, encodeMembershipChange, type Membership, type MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
 import type { MembershipReply } from './change-proposer';
 import { clusterMembers, isInEffect, versionOf } from './configuration-rules';

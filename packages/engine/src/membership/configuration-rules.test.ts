@@ -1,10 +1,8 @@
-import { SkippedRanges } from '@grove/raft';
-import type { ClusterConfig, Member, Raft } from '@grove/raft';
+import { SkippedRanges, type ClusterConfig, type Member, type Raft } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
 import { memberContextOf } from '../testing/engine-context';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { promotion } from './configuration-rules';
 
 /** Edits the leader's membership and waits until the leader has appended the change. */

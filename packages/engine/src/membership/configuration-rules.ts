@@ -1,5 +1,4 @@
-import { completed, stepTowards, votersOf } from '@grove/raft';
-import type { ClusterConfig, Member, Raft, ReplicaId } from '@grove/raft';
+import { completed, stepTowards, votersOf, type ClusterConfig, type Member, type Raft, type ReplicaId } from '@grove/raft';
 import type { Tree } from '@grove/tree';
 import type { ClusterMember, MemberAddress, MembershipChange } from '@grove/wire';
 

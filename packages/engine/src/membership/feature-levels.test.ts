@@ -2,8 +2,7 @@ import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { awaitSuccess, codeOf, list, outcome, requestChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const BEFORE = FEATURE_LEVEL_NEWEST;
 /** The level of a future version. */

@@ -1,5 +1,4 @@
-import { ErrorCode, decodeControl, encodeControl, encodeMembershipChange } from '@grove/wire';
-import type { ControlMessage, MembershipChange } from '@grove/wire';
+import { ErrorCode, decodeControl, encodeControl, encodeMembershipChange, type ControlMessage, type MembershipChange } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import {
   address,
@@ -15,8 +14,8 @@ import {
   requestChange,
   seenBy,
   superuser,
+  type PendingChange,
 } from '../testing/member-commands';
-import type { PendingChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 

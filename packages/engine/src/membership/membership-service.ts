@@ -1,15 +1,21 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { CauseMessage, ErrorCode, encodeControl, decodeMessage, membershipChangeIn } from '@grove/wire';
-import type { ControlMessage, Membership, MembershipChange } from '@grove/wire';
+import {
+  CauseMessage,
+  ErrorCode,
+  decodeMessage,
+  encodeControl,
+  membershipChangeIn,
+  type ControlMessage,
+  type Membership,
+  type MembershipChange,
+} from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import { probeReply } from '../consensus/bootstrap';
 import { REMOVED_GRACE_MS } from '../consensus/peer-addresses';
 import type { Context } from '../context';
-import { failureOf } from '../unary/pending-calls';
-import type { Fail } from '../unary/pending-calls';
-import { LINEARIZABLE } from '../unary/unary-calls';
-import type { ReadConsistency } from '../unary/unary-calls';
+import { failureOf, type Fail } from '../unary/pending-calls';
+import { LINEARIZABLE, type ReadConsistency } from '../unary/unary-calls';
 import { clusterMembers, versionOf } from './configuration-rules';
 
 type Message = Extract<ControlMessage, { type: 'membershipChange' | 'membershipChangeReply' | 'probeReply' }>;

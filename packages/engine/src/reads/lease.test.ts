@@ -1,5 +1,4 @@
-import { ErrorCode, answerToUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, answerToUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation, type Operation } from '@grove/wire';
 import type { UnaryCall, WatchCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';

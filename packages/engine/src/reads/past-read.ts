@@ -1,10 +1,16 @@
-import { LIST_BYTES_MAX } from '@grove/tree';
-import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
-import { END_OF_ZXID, ErrorCode, decodeOperation, encodeAnswer, encodeCursor, decodeMessage } from '@grove/wire';
-import type { MultiReadPartResult, ReadAtRequest } from '@grove/wire';
+import { LIST_BYTES_MAX, type ReadCaller, type ReadOutcome, type Tree } from '@grove/tree';
+import {
+  END_OF_ZXID,
+  ErrorCode,
+  decodeMessage,
+  decodeOperation,
+  encodeAnswer,
+  encodeCursor,
+  type MultiReadPartResult,
+  type ReadAtRequest,
+} from '@grove/wire';
 import type { PastZnodes } from '../ports';
-import { queryOf, resultFrom, scopesOf } from './past-results';
-import type { ReadResult, Scope } from './past-results';
+import { queryOf, resultFrom, scopesOf, type ReadResult, type Scope } from './past-results';
 
 /** The response to a read at an earlier zxid, and the one-shot watch that the read sets at that zxid. */
 export type PastAnswer = Pick<ReadOutcome, 'code' | 'answer' | 'watch'>;

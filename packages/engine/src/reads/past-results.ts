@@ -1,6 +1,17 @@
 import { PAGE_BYTES_MAX } from '@grove/tree';
-import { END_OF_ZXID, ErrorCode, encodeCursor, isWithin, parentOf } from '@grove/wire';
-import type { Operation, OperationResult, PastZnode, ReadAtRequest, ReadPart, Stat } from '@grove/wire';
+import {
+  END_OF_ZXID,
+  ErrorCode,
+  encodeCursor,
+  isWithin,
+  parentOf,
+  type Operation,
+  type OperationResult,
+  type PastZnode,
+  type ReadAtRequest,
+  type ReadPart,
+  type Stat,
+} from '@grove/wire';
 
 /** For each kind of read: the znodes on which its result depends, and how to build that result from a past state of those znodes. */
 

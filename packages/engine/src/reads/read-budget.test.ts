@@ -1,11 +1,9 @@
 import { Tree } from '@grove/tree';
-import { ErrorCode, encodeOperation } from '@grove/wire';
-import type { MultiPart, Operation } from '@grove/wire';
+import { ErrorCode, encodeOperation, type MultiPart, type Operation } from '@grove/wire';
 import { fakeContext } from '../testing/fake-context';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
-import { READ_WORK_PER_TURN, ReadBudget, readWork } from './read-budget';
-import type { WaitingReader } from './read-budget';
+import { READ_WORK_PER_TURN, ReadBudget, readWork, type WaitingReader } from './read-budget';
 
 const TIMEOUT_MS = 40_000;
 const CHILDREN = 8_000;

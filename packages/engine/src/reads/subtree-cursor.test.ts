@@ -1,6 +1,17 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, decodeUnaryAnswer, decodeUtf8, decodeWatchResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { GetSubtreeRequest, GetSubtreeResponse, MultiPart, UnaryAnswer, WatchEvent } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeUnaryAnswer,
+  decodeUtf8,
+  decodeWatchResponse,
+  encodeOperation,
+  encodeUtf8,
+  type GetSubtreeRequest,
+  type GetSubtreeResponse,
+  type MultiPart,
+  type UnaryAnswer,
+  type WatchEvent,
+} from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 

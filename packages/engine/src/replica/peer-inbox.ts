@@ -1,7 +1,6 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
-import { encodeAppend } from '@grove/wire';
-import type { ControlMessage, DigestSamples } from '@grove/wire';
+import { encodeAppend, type ControlMessage, type DigestSamples } from '@grove/wire';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '../consensus/peer-codec';
 import type { Context } from '../context';
 import type { GroupVerdict } from '../log/proposer';

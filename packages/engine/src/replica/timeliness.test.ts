@@ -1,8 +1,7 @@
 import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
 import { cluster } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const MEGABIT_BYTES_PER_MS = 125;
 const EXISTS = { type: 'exists', path: '/lock', watch: false } as const;

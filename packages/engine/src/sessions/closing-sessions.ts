@@ -1,5 +1,4 @@
-import { CLOSING_MARKER } from '@grove/tree';
-import type { Tree } from '@grove/tree';
+import { CLOSING_MARKER, type Tree } from '@grove/tree';
 
 /** The code for this message is CONNECTIONLOSS. SESSIONEXPIRED would claim that the session's ephemeral znodes are gone. */
 export const SESSION_CLOSING = 'an operator has closed the session, which ends within its timeout';

@@ -1,5 +1,4 @@
-import { decodeMessage } from '@grove/wire';
-import type { EntryView } from '@grove/wire';
+import { decodeMessage, type EntryView } from '@grove/wire';
 
 /** The leader had not confirmed a session for `silentMs`. The record is void if the session's generation has changed since. */
 interface Silence {

@@ -1,5 +1,4 @@
-import { EntryKind, encodeMessage } from '@grove/wire';
-import type { SilentSessions } from '@grove/wire';
+import { EntryKind, encodeMessage, type SilentSessions } from '@grove/wire';
 import type { Context } from '../context';
 
 /**

@@ -1,7 +1,6 @@
 import { openChunk, sealChunk } from '@grove/storage';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const CHUNK_ROWS = 0x63;
 /** Offset of the format number in a snapshot header, after the type byte. */

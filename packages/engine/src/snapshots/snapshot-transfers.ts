@@ -1,6 +1,5 @@
 import type { Message, ReplicaId, SnapshotMeta } from '@grove/raft';
-import { UNCONFIRMED } from '@grove/storage';
-import type { Provenance } from '@grove/storage';
+import { UNCONFIRMED, type Provenance } from '@grove/storage';
 import type { Context } from '../context';
 import type { Clock } from '../ports';
 

@@ -1,8 +1,15 @@
 import type { ClusterConfig, LogPosition, SnapshotMeta } from '@grove/raft';
-import { CONFIRMED, SnapshotStore, UNCONFIRMED, openChunk } from '@grove/storage';
-import type { Attempted, KeyValueStore, Provenance, SnapshotInfo } from '@grove/storage';
-import { SnapshotLoader, UnsupportedSnapshotFormatError, checkSnapshotFormat } from '@grove/tree';
-import type { Tree, TreeOptions } from '@grove/tree';
+import {
+  CONFIRMED,
+  SnapshotStore,
+  UNCONFIRMED,
+  openChunk,
+  type Attempted,
+  type KeyValueStore,
+  type Provenance,
+  type SnapshotInfo,
+} from '@grove/storage';
+import { SnapshotLoader, UnsupportedSnapshotFormatError, checkSnapshotFormat, type Tree, type TreeOptions } from '@grove/tree';
 import type { StateDigest } from './state-digest';
 import type { Clock, Host } from '../ports';
 

@@ -1,11 +1,8 @@
 import { skipForAge } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestAnswer } from '../testing/test-client';
-import type { TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readDataDir, stateMarksOf } from './new-cluster';
-import type { RescuedDataDir, StateMarks } from './new-cluster';
+import { TestClient, create, type TestAnswer } from '../testing/test-client';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir, stateMarksOf, type RescuedDataDir, type StateMarks } from './new-cluster';
 
 function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
   let read: RescuedDataDir | null = null;

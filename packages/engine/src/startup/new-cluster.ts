@@ -1,10 +1,7 @@
-import { votersOf } from '@grove/raft';
-import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
+import { votersOf, type ClusterConfig, type LogPosition, type Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
-import { CREATIONS_MAX, Feature, LOST_NUMBERS, SnapshotLoader, skipForAge } from '@grove/tree';
-import type { Tree } from '@grove/tree';
-import { clusterIdText, encodeUtf8 } from '@grove/wire';
-import type { Lineage, RevokedCertificate } from '@grove/wire';
+import { CREATIONS_MAX, Feature, LOST_NUMBERS, SnapshotLoader, skipForAge, type Tree } from '@grove/tree';
+import { clusterIdText, encodeUtf8, type Lineage, type RevokedCertificate } from '@grove/wire';
 import { ApplyLoop, configText, entryCountOf } from '../log/apply-loop';
 import { newClusterId } from '../log/cluster-id';
 import { noopEvents } from '../log/log-replay';

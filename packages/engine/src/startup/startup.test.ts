@@ -1,7 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Creates a cluster whose logs were compacted, so that the state cannot be rebuilt without a snapshot. */
 function compacted(size: number): TestCluster {

@@ -1,6 +1,5 @@
 import type { Block, ClusterConfig, HardState, LogPosition, SnapshotMeta } from '@grove/raft';
-import { JournaledStore, LOG_ORIGIN, LogStore } from '@grove/storage';
-import type { KeyValueStore, OpenedLog } from '@grove/storage';
+import { JournaledStore, LOG_ORIGIN, LogStore, type KeyValueStore, type OpenedLog } from '@grove/storage';
 import { Tree } from '@grove/tree';
 import type { EngineOptions } from '../options';
 import type { EnginePorts } from '../ports';

@@ -2,8 +2,7 @@ import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { awaitSuccess, requestChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Emulates a release that serves at every level up to `featureLevel`. */
 const release = (featureLevel: number) => ({ featureLevel, featureLevelMin: 0 });

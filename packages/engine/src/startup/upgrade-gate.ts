@@ -1,8 +1,6 @@
-import { electorateOf, isQuorum } from '@grove/raft';
-import type { ClusterConfig, ReplicaId } from '@grove/raft';
+import { electorateOf, isQuorum, type ClusterConfig, type ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { encodeControl, encodeMembershipChange, decodeMessage } from '@grove/wire';
-import type { ControlMessage } from '@grove/wire';
+import { decodeMessage, encodeControl, encodeMembershipChange, type ControlMessage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { EnginePorts, TimerHandle } from '../ports';
 import type { Recovered } from './startup';

@@ -2,8 +2,7 @@ import type { Membership, MembershipChange } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import { SUPER_IDENTITY } from '../authentication/caller';
 import { memberContextOf } from './engine-context';
-import { TestCluster } from './test-cluster';
-import type { TestReplica } from './test-cluster';
+import { TestCluster, type TestReplica } from './test-cluster';
 
 const NO_SECRET = new Uint8Array(0);
 export const ROOT = 'CN=root';

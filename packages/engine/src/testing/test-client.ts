@@ -6,8 +6,11 @@ import {
   encodeOperation,
   operationTypeOf,
   visitSessionResponse,
+  type AnswerView,
+  type EventDetails,
+  type Operation,
+  type OperationResult,
 } from '@grove/wire';
-import type { AnswerView, EventDetails, Operation, OperationResult } from '@grove/wire';
 import type { Caller, SessionStream } from '../api';
 import type { TestCluster } from './test-cluster';
 

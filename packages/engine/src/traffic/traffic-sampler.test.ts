@@ -1,5 +1,4 @@
-import { encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { encodeOperation, type Operation } from '@grove/wire';
 import { TrafficSampler } from './traffic-sampler';
 
 let nowMs = 0;

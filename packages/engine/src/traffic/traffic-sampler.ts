@@ -1,5 +1,4 @@
-import { pathOfOperation } from '@grove/wire';
-import type { IdentityUsage, Traffic, TrafficShare } from '@grove/wire';
+import { pathOfOperation, type IdentityUsage, type Traffic, type TrafficShare } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { Caller } from '../api';
 import type { SessionCounts } from '../fairness/session-counts';

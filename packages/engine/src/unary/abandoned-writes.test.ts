@@ -1,8 +1,7 @@
 import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Presence } from '../api';
 import { TestClient, create } from '../testing/test-client';
-import { TestCluster } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 const NO_BYTES = new Uint8Array(0);
 const FREEZE_MS = 3_000;

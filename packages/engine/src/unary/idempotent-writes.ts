@@ -3,8 +3,7 @@ import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
 import { BACKLOG_MS } from '../log/stall-guard';
 import { NOT_FRESH } from '../reads/lease';
-import { CALL_TIMEOUT_MS } from './pending-calls';
-import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
+import { CALL_TIMEOUT_MS, type Applied, type Fail, type PendingCalls, type Submission } from './pending-calls';
 
 /** If the periodic tasks did not run for this long, requests may have waited in the sockets for longer than their IDs are retained. */
 const PAUSE_MS = 2_000;

@@ -1,5 +1,4 @@
-import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
 import type { UnaryCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';

@@ -1,6 +1,5 @@
 import type { ReadCaller, Tree } from '@grove/tree';
-import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { RequestMemory } from '../admission/request-memory';
 import type { UnaryCall } from '../api';

@@ -1,13 +1,11 @@
-import { zxidOfPreviousPage } from '@grove/tree';
-import type { ReadCaller, ReadOutcome } from '@grove/tree';
+import { zxidOfPreviousPage, type ReadCaller, type ReadOutcome } from '@grove/tree';
 import { EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
 import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS, isWrite } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { AnswerBytes, MembershipCall, SessionCredentials, UnaryCall } from '../api';
 import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
-import { slotsOf } from '../fairness/identity-share';
-import type { IdentityShare } from '../fairness/identity-share';
+import { slotsOf, type IdentityShare } from '../fairness/identity-share';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { outdatedReadRefusal, outdatedRefusal } from '../reads/outdated-state';
 import { readWork } from '../reads/read-budget';
@@ -16,10 +14,8 @@ import { explained, failedAnswer } from '../responses/failed-answer';
 import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret } from '../sessions/session-secret';
 import { DelayedCalls } from './delayed-calls';
-import { IdempotentWrites } from './idempotent-writes';
-import type { Arrival } from './idempotent-writes';
-import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
-import type { Applied, Fail } from './pending-calls';
+import { IdempotentWrites, type Arrival } from './idempotent-writes';
+import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls, type Applied, type Fail } from './pending-calls';
 
 export const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 

@@ -7,8 +7,7 @@ import { identityName } from '../fairness/identity-name';
 import { messageOf } from '../responses/empty-answer';
 import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret, newSessionSecret } from '../sessions/session-secret';
-import { failureOf } from './pending-calls';
-import type { Fail } from './pending-calls';
+import { failureOf, type Fail } from './pending-calls';
 import { SESSION_NOT_FOUND } from './unary-calls';
 
 /** Number of zxids that `findSession` examines. The search is bounded because unauthenticated callers can cause it. */

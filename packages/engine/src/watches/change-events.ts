@@ -1,7 +1,5 @@
-import { EventType } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
-import { isWithin, parentOf } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import { EventType, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
+import { isWithin, parentOf, type EncodedEventDetails } from '@grove/wire';
 
 /** `ordinal` is the position of the change within its zxid. It is absent for the events of one-shot watches. */
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails, ordinal?: number) => void;

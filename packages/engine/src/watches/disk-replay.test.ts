@@ -9,8 +9,10 @@ import {
   encodeCursor,
   encodePolicy,
   writeWatchEvent,
+  type AccessRule,
+  type Operation,
+  type SetWatchesRequest,
 } from '@grove/wire';
-import type { AccessRule, Operation, SetWatchesRequest } from '@grove/wire';
 import type { HistoryAccess } from '../api';
 import type { EngineOptions } from '../options';
 import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../ports';

@@ -1,6 +1,5 @@
 import type { ChangeRecord } from '@grove/tree';
-import { POLICY_ACL, POLICY_PATH, SessionResponseBuilder, encodePolicy, rightNames } from '@grove/wire';
-import type { AccessRule } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, SessionResponseBuilder, encodePolicy, rightNames, type AccessRule } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import { SharedEvent } from './encoded-events';

@@ -1,6 +1,5 @@
 import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
-import { ByteWriter, encodeCursor, pooledCopy, writeWatchEvent } from '@grove/wire';
-import type { EncodedEventDetails, SessionResponseBuilder } from '@grove/wire';
+import { ByteWriter, encodeCursor, pooledCopy, writeWatchEvent, type EncodedEventDetails, type SessionResponseBuilder } from '@grove/wire';
 import { detailsBytes } from './event-details';
 import { laterAclsOf, valueVisibility, visibleDetails } from './event-visibility';
 

@@ -1,5 +1,4 @@
-import { EventType, RequestedValues } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, Tree, ZnodeValue } from '@grove/tree';
+import { EventType, RequestedValues, type ChangeRecord, type EventTypeNumber, type Tree, type ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
 /**

@@ -1,7 +1,5 @@
-import { EventType, Visibility } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
-import { ByteReader, ByteWriter, POLICY_PATH } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import { EventType, Visibility, type ChangeRecord, type EventTypeNumber, type ReadCaller, type Tree } from '@grove/tree';
+import { ByteReader, ByteWriter, POLICY_PATH, type EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
 
 /**

@@ -1,12 +1,10 @@
-import { WatchTable } from '@grove/tree';
-import type { ReadCaller, Tree } from '@grove/tree';
+import { WatchTable, type ReadCaller, type Tree } from '@grove/tree';
 import { END_OF_ZXID } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
 import { SharedEvents } from './encoded-events';
 import { mayReceive } from './event-visibility';
-import { EVENT_WORK, RECORD_WORK } from './replay-limits';
-import type { ReplayBudget } from './replay-limits';
+import { EVENT_WORK, RECORD_WORK, type ReplayBudget } from './replay-limits';
 import type { WatchToSet } from './watch-requests';
 
 /** A page ends after the change with which it reaches this size. */

@@ -1,13 +1,11 @@
-import { EventType, WatchTable } from '@grove/tree';
-import type { ChangeRecord, ReadCaller, Tree } from '@grove/tree';
+import { EventType, WatchTable, type ChangeRecord, type ReadCaller, type Tree } from '@grove/tree';
 import { POLICY_PATH, parentOf } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
 import type { Emit } from './change-events';
 import { detailsBytes } from './event-details';
 import { changesReadAccess, isVisible, mayReceive, visibleDetails } from './event-visibility';
-import { EVENT_WORK, RECORD_WORK, WATCH_WORK } from './replay-limits';
-import type { ReplayBudget } from './replay-limits';
+import { EVENT_WORK, RECORD_WORK, WATCH_WORK, type ReplayBudget } from './replay-limits';
 import type { SetWatches } from './watch-requests';
 
 /** The changes that a client missed while it was disconnected, for the paths of its one-shot watches. */

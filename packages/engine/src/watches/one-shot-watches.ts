@@ -1,5 +1,4 @@
-import { EventType, Visibility } from '@grove/tree';
-import type { EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
+import { EventType, Visibility, type EventTypeNumber, type ReadCaller, type Tree } from '@grove/tree';
 import { eventOf } from './change-events';
 import type { AlreadyReplayed, MissedChanges } from './missed-changes';
 import type { SetWatches, WatchToSet } from './watch-requests';

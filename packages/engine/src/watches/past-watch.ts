@@ -1,5 +1,4 @@
-import { WatchTable } from '@grove/tree';
-import type { ReadCaller, Tree } from '@grove/tree';
+import { WatchTable, type ReadCaller, type Tree } from '@grove/tree';
 import { ByteWriter, writeWatchEvent } from '@grove/wire';
 import { mayHaveChanged } from '../reads/past-read';
 import type { Emit } from './change-events';

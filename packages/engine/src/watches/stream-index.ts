@@ -1,5 +1,4 @@
-import { WatchTable } from '@grove/tree';
-import type { Tree } from '@grove/tree';
+import { WatchTable, type Tree } from '@grove/tree';
 import { END_OF_ZXID } from '@grove/wire';
 import { isInMemory } from './disk-replay';
 import { levelOf } from './subtree-mirror';

@@ -1,6 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import { SnapshotLoader, Tree } from '@grove/tree';
-import type { Outcome, TreeOptions } from '@grove/tree';
+import { SnapshotLoader, Tree, type Outcome, type TreeOptions } from '@grove/tree';
 import {
   ErrorCode,
   POLICY_ACL,
@@ -13,8 +12,12 @@ import {
   encodeUtf8,
   isWithin,
   parentOf,
+  type AccessRule,
+  type Acl,
+  type MultiPart,
+  type Operation,
+  type WatchResponse,
 } from '@grove/wire';
-import type { AccessRule, Acl, MultiPart, Operation, WatchResponse } from '@grove/wire';
 import type { WatchCall } from '../api';
 import { Authenticator } from '../authentication/authenticator';
 import { CallerIdentities } from '../authentication/caller';

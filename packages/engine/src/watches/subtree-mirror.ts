@@ -1,30 +1,37 @@
-import { EventType, RequestedValues, Visibility } from '@grove/tree';
-import type { ChangeRecord, ReadCaller, ReadOutcome, ResolvedPrincipal, Tree } from '@grove/tree';
 import {
+  EventType,
+  RequestedValues,
+  Visibility,
+  type ChangeRecord,
+  type ReadCaller,
+  type ReadOutcome,
+  type ResolvedPrincipal,
+  type Tree,
+} from '@grove/tree';
+import {
+  ByteReader,
   ByteWriter,
   END_OF_ZXID,
   ErrorCode,
+  OperationField,
+  ResultView,
+  SubtreeNodeView,
+  decodeUtf8,
   encodeOperation,
   encodeUtf8,
   isWithin,
   parentOf,
-  writeWatchEvent,
-  ByteReader,
   readAnswer,
-  ResultView,
-  SubtreeNodeView,
-  OperationField,
-  decodeUtf8,
+  writeWatchEvent,
+  type EncodedEventDetails,
 } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { WatchCall } from '../api';
 import { eventOf } from './change-events';
 import { isInMemory } from './disk-replay';
 import type { SharedEvents } from './encoded-events';
 import { isVisible, visibleValue } from './event-visibility';
-import { LISTINGS_MAX, decodeMirrorCursor, encodeMirrorCursor } from './mirror-cursor';
-import type { Listing } from './mirror-cursor';
+import { LISTINGS_MAX, decodeMirrorCursor, encodeMirrorCursor, type Listing } from './mirror-cursor';
 import { EVENTS_PER_RESPONSE, RESPONSE_BYTES_MAX } from './replay-limits';
 
 /** The cost of a page, and of a znode that is sent or checked, in history records examined. */

@@ -1,7 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { ErrorCode } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, type Operation } from '@grove/wire';
 import type { EngineApi } from '../api';
 import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';

@@ -1,7 +1,5 @@
-import { isWithin } from '@grove/wire';
-import { Tree, WatchTable } from '@grove/tree';
-import type { Outcome, WatchKind } from '@grove/tree';
-import { ErrorCode, decodeCursor, encodeCursor, encodeOperation, parentOf } from '@grove/wire';
+import { ErrorCode, decodeCursor, encodeCursor, encodeOperation, isWithin, parentOf } from '@grove/wire';
+import { Tree, WatchTable, type Outcome, type WatchKind } from '@grove/tree';
 import { eventTypeFor } from './change-events';
 import { rearm } from './watch-rearm';
 

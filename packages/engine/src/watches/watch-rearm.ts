@@ -3,11 +3,9 @@ import { END_OF_ZXID, ErrorCode, decodeCursor } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import type { Emit } from './change-events';
 import { isInMemory } from './disk-replay';
-import { emptyMissed, replayMissed } from './missed-changes';
-import type { AlreadyReplayed } from './missed-changes';
+import { emptyMissed, replayMissed, type AlreadyReplayed } from './missed-changes';
 import { OneShotWatches } from './one-shot-watches';
-import { EVENT_WORK, WATCH_WORK } from './replay-limits';
-import type { ReplayBudget } from './replay-limits';
+import { EVENT_WORK, WATCH_WORK, type ReplayBudget } from './replay-limits';
 import type { SetWatches, WatchToSet } from './watch-requests';
 
 /** Returns the position from which the request resumes, or null if its cursor is invalid. */

@@ -1,6 +1,13 @@
 import type { WatchKind, WatchOptions } from '@grove/tree';
-import { WatchEventTypeNumber, decodeOperation, ByteReader, AddWatchRequestView, WatchModeNames } from '@grove/wire';
-import type { AddWatchRequest, WatcherType } from '@grove/wire';
+import {
+  AddWatchRequestView,
+  ByteReader,
+  WatchEventTypeNumber,
+  WatchModeNames,
+  decodeOperation,
+  type AddWatchRequest,
+  type WatcherType,
+} from '@grove/wire';
 
 /** A watch to register. */
 export interface WatchToSet {

@@ -1,5 +1,4 @@
-import { requestedValuesOf, textBytes } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, ReadCaller } from '@grove/tree';
+import { requestedValuesOf, textBytes, type ChangeRecord, type EventTypeNumber, type ReadCaller } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { WatchCall, WatchSink } from '../api';
@@ -9,8 +8,7 @@ import type { MissedWatch } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { outdatedRefusal } from '../reads/outdated-state';
 import { eventTypeFor } from './change-events';
-import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
-import type { ReplayClient } from './disk-replay';
+import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk, type ReplayClient } from './disk-replay';
 import { eventDetails, lacksValues } from './event-details';
 import { isVisible, mayReceive } from './event-visibility';
 import { EVENTS_PER_RESPONSE, RESPONSE_BYTES_MAX } from './replay-limits';

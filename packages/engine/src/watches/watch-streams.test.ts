@@ -1,7 +1,5 @@
-import { Tree } from '@grove/tree';
-import type { Outcome } from '@grove/tree';
-import { ErrorCode, decodeWatchResponse, encodeCursor, encodeOperation } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { Tree, type Outcome } from '@grove/tree';
+import { ErrorCode, decodeWatchResponse, encodeCursor, encodeOperation, type Operation } from '@grove/wire';
 import type { WatchCall } from '../api';
 import { Authenticator } from '../authentication/authenticator';
 import { CallerIdentities } from '../authentication/caller';

@@ -1,5 +1,13 @@
-import { ErrorCode, decodeWatchResponse, encodeUtf8 } from '@grove/wire';
-import type { Acl, MultiPart, Operation, SetWatchesRequest, WatchEvent } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeWatchResponse,
+  encodeUtf8,
+  type Acl,
+  type MultiPart,
+  type Operation,
+  type SetWatchesRequest,
+  type WatchEvent,
+} from '@grove/wire';
 import type { WatchCall } from '../api';
 import { CHANGES_PER_TURN, EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';

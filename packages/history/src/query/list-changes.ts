@@ -1,6 +1,15 @@
 import { ChangeNumber } from '@grove/tree';
-import { decodeCursor, encodeCursor, isWrittenBy, Right } from '@grove/wire';
-import type { Change, ChangeType, HistoryRange, ListChangesRequest, ListChangesResponse } from '@grove/wire';
+import {
+  Right,
+  decodeCursor,
+  encodeCursor,
+  isWrittenBy,
+  type Change,
+  type ChangeType,
+  type HistoryRange,
+  type ListChangesRequest,
+  type ListChangesResponse,
+} from '@grove/wire';
 import type { QueryContext } from '../history-queries';
 import type { ChangeBatch, HistorySource } from '../history-source';
 import { kindOf, pathEndOf, pathStartOf, type Position } from './batch-columns';

@@ -1,7 +1,6 @@
 import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { OperationView } from '@grove/wire';
-import { BlockBodyReader, EntryKind, ErrorCode, OperationField, type EntryView, OperationReader } from '@grove/wire';
+import { BlockBodyReader, EntryKind, ErrorCode, OperationField, OperationReader, type EntryView, type OperationView } from '@grove/wire';
 import type { HistorySource } from '../history-source';
 import type { QueryBudget } from './query-budget';
 import { inconsistentHistory } from './query-errors';

@@ -1,6 +1,15 @@
 import { ChangeNumber, EventType, readUtf8, RequestedValues } from '@grove/tree';
-import { ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, Right, writeWatchEvent, encodeMessage } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import {
+  ByteWriter,
+  END_OF_ZXID,
+  POLICY_PATH,
+  Right,
+  encodeCursor,
+  encodeMessage,
+  parentOf,
+  writeWatchEvent,
+  type EncodedEventDetails,
+} from '@grove/wire';
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
 import { pathEndOf, pathStartOf, positionOf, type Position } from './batch-columns';

@@ -1,16 +1,22 @@
 import { encodeLogin, openerMarkers } from '@grove/tree';
 import {
-  decodePolicy,
-  encodeOperation,
-  encodePolicy,
-  encodeUtf8,
+  END_OF_ZXID,
   EntryKind,
   ErrorCode,
   POLICY_ACL,
   POLICY_PATH,
-  END_OF_ZXID,
+  decodePolicy,
+  encodeOperation,
+  encodePolicy,
+  encodeUtf8,
+  type AccessPolicy,
+  type Acl,
+  type CreateRequest,
+  type DiffRequest,
+  type ListChangesRequest,
+  type Operation,
+  type ReadAtRequest,
 } from '@grove/wire';
-import type { AccessPolicy, Acl, CreateRequest, DiffRequest, ListChangesRequest, Operation, ReadAtRequest } from '@grove/wire';
 import type { MissedWatch } from '../history-queries';
 import { collect, MemoryHistory, SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';

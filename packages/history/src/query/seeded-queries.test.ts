@@ -3,8 +3,18 @@ import { eventTypeFor } from '@grove/engine/dist/watches/change-events';
 import { SeededRandom } from '@grove/test-kit';
 import { RequestedValues, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
 import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
-import { ByteWriter, encodeCursor, encodePolicy, ErrorCode, POLICY_ACL, POLICY_PATH, END_OF_ZXID, writeWatchEvent } from '@grove/wire';
-import type { AccessRule, Stat } from '@grove/wire';
+import {
+  ByteWriter,
+  END_OF_ZXID,
+  ErrorCode,
+  POLICY_ACL,
+  POLICY_PATH,
+  encodeCursor,
+  encodePolicy,
+  writeWatchEvent,
+  type AccessRule,
+  type Stat,
+} from '@grove/wire';
 import type { MissedWatch } from '../history-queries';
 import { collect, MemoryHistory } from '../testing/memory-history';
 import { applyRandomBlocks, CALLERS, randomPath } from '../testing/random-writes';

@@ -1,5 +1,4 @@
-import type { SnapshotVisitor } from '@grove/tree';
-import { IMPLICIT_CONTAINER } from '@grove/tree';
+import { IMPLICIT_CONTAINER, type SnapshotVisitor } from '@grove/tree';
 import { NodeKindNumber, OperationField } from '@grove/wire';
 import type { BaseSnapshot } from '../history-source';
 import { PAUSE_INTERVAL } from './query-budget';

@@ -1,8 +1,16 @@
 import type { Block, LogPosition } from '@grove/raft';
 import { blockCodec, bodyOf, encodeLevel, endOf, LOG_ORIGIN } from '@grove/storage';
 import { FEATURE_LEVEL_NEWEST, readUtf8, Tree, type ChangeColumns, type Outcome } from '@grove/tree';
-import { BlockBodyReader, encodeBlockBody, encodeOperation, EntryGroupBuilder, EntryKind, encodeMessage } from '@grove/wire';
-import type { HistoryPoint, Operation } from '@grove/wire';
+import {
+  BlockBodyReader,
+  EntryGroupBuilder,
+  EntryKind,
+  encodeBlockBody,
+  encodeMessage,
+  encodeOperation,
+  type HistoryPoint,
+  type Operation,
+} from '@grove/wire';
 import type { HistoryQueries, QueryContext } from '../history-queries';
 import type { BaseSnapshot, ChangeBatch, HistorySource } from '../history-source';
 import { historyQueries } from '../query/queries';

@@ -1,6 +1,15 @@
 import type { SeededRandom } from '@grove/test-kit';
-import { encodeOperation, EntryKind, encodeMessage } from '@grove/wire';
-import type { Acl, CreateRequest, DeleteRequest, MultiPart, Operation, SetDataRequest } from '@grove/wire';
+import {
+  EntryKind,
+  encodeMessage,
+  encodeOperation,
+  type Acl,
+  type CreateRequest,
+  type DeleteRequest,
+  type MultiPart,
+  type Operation,
+  type SetDataRequest,
+} from '@grove/wire';
 import { SUPERUSER, type MemoryHistory, type TestEntry } from './memory-history';
 
 export const ANN: readonly string[] = ['digest:ann:c2VjcmV0', 'ip:10.0.0.1'];

@@ -3,8 +3,18 @@ import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
 import { ReferenceTree, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
-import { BlockBodyReader, decodeOperation, decodeMessage } from '@grove/wire';
-import { EntryKind, type ChangeCause, type ChangeType, type EntryView, type HistoryPoint, type Origin, type Stat } from '@grove/wire';
+import {
+  BlockBodyReader,
+  EntryKind,
+  decodeMessage,
+  decodeOperation,
+  type ChangeCause,
+  type ChangeType,
+  type EntryView,
+  type HistoryPoint,
+  type Origin,
+  type Stat,
+} from '@grove/wire';
 
 const CONFIG = '/zookeeper/config';
 

@@ -2,8 +2,7 @@ import type { LogPosition } from '../files/log-file';
 import { FileChangedError, MigrationError } from '../migration-error';
 import type { ServerFiles } from '../server-files';
 import { epochOf, zxidOf } from '../zxid';
-import { Server } from './server';
-import type { ReadOptions, ServerView } from './server';
+import { Server, type ReadOptions, type ServerView } from './server';
 
 /** How often a read is repeated because a running server changed a file underneath it. */
 export const READ_ATTEMPTS = 5;

@@ -1,10 +1,8 @@
 import type { ServerFiles } from '../server-files';
-import { FakeEnsemble } from '../testing/fake-ensemble';
-import type { FakeEnsembleOptions } from '../testing/fake-ensemble';
+import { FakeEnsemble, type FakeEnsembleOptions } from '../testing/fake-ensemble';
 import { FakeServer } from '../testing/fake-server';
 import { expectState, refusalOf } from '../testing/mirror.testkit';
-import { ZooKeeperState } from '../zookeeper-state';
-import type { LoadOptions } from '../zookeeper-state';
+import { ZooKeeperState, type LoadOptions } from '../zookeeper-state';
 import { membershipInConfig, membershipOf } from './membership';
 
 function ensemble(options: FakeEnsembleOptions = {}): FakeEnsemble {

@@ -1,7 +1,5 @@
-import { epochOfView, isReadable } from './ensemble';
-import type { Source } from './ensemble';
-import { isQuorum, votersOf } from './membership';
-import type { Membership } from './membership';
+import { epochOfView, isReadable, type Source } from './ensemble';
+import { isQuorum, votersOf, type Membership } from './membership';
 
 /** A membership under which ZooKeeper may have acknowledged writes. */
 export interface PossibleMembership {

@@ -1,8 +1,6 @@
-import { logsAmong, snapshotsAmong } from '../files/file-names';
-import type { ZxidFile } from '../files/file-names';
+import { logsAmong, snapshotsAmong, type ZxidFile } from '../files/file-names';
 import { FileReader } from '../files/file-reader';
-import { readLog } from '../files/log-file';
-import type { LogBatch, LogPosition } from '../files/log-file';
+import { readLog, type LogBatch, type LogPosition } from '../files/log-file';
 import { FileChangedError, damaged, unsupported } from '../migration-error';
 import type { ServerFile, ServerFiles } from '../server-files';
 import { zxidOf } from '../zxid';

@@ -1,8 +1,7 @@
 import { FileChangedError, damaged, unsupported } from '../migration-error';
 import { zxidOf } from '../zxid';
 import { ADLER_EMPTY, adler32 } from './adler';
-import { READ_BYTES_MAX, RECORD_BYTES_MAX } from './file-reader';
-import type { FileReader } from './file-reader';
+import { READ_BYTES_MAX, RECORD_BYTES_MAX, type FileReader } from './file-reader';
 
 /** The framing of a transaction log: a file header, then records (checksum, length, body, end marker), then zeros. */
 

@@ -1,11 +1,9 @@
 import { JuteReader } from '@grove/zookeeper-wire';
-import { damaged, unsupported } from '../migration-error';
-import type { MigrationError } from '../migration-error';
+import { damaged, unsupported, type MigrationError } from '../migration-error';
 import type { FileProgress, Pacer } from '../progress';
 import { ADLER_EMPTY, adler32 } from './adler';
 import type { ZxidFile } from './file-names';
-import { RECORD_BYTES_MAX } from './file-reader';
-import type { FileReader } from './file-reader';
+import { RECORD_BYTES_MAX, type FileReader } from './file-reader';
 import { FILE_HEADER_BYTES, FORMAT_VERSION } from './log-file';
 import { snapshotContent } from './snapshot-content';
 import { readEncodedAcl } from './stored-acl';

@@ -2,13 +2,11 @@ import type { ServerSummary } from '../zookeeper-state';
 import type { Context } from './context';
 import { assess } from './check/assess';
 import type { Finding, Setting } from './check/assessment';
-import { surveyData } from './check/data-survey';
-import type { DataSurvey } from './check/data-survey';
+import { surveyData, type DataSurvey } from './check/data-survey';
 import { interruptibly } from './interruption';
 import { listFences } from './source/fences';
 import { Selection } from './source/selection';
-import { loadState, withSource } from './source/source';
-import type { SourceOptions } from './source/source';
+import { loadState, withSource, type SourceOptions } from './source/source';
 
 export interface EnsembleCheck {
   /** The settings of `grove-replica` that match ZooKeeper's. */

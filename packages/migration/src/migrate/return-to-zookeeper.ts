@@ -4,8 +4,7 @@ import type { BackOptions } from './back/back-options';
 import { capabilitiesOf } from './back/capabilities';
 import { Destination } from './back/destination';
 import { ExportedState } from './back/exported-state';
-import { checkReturn, handOver } from './back/handover';
-import type { HandoverDeps } from './back/handover';
+import { checkReturn, handOver, type HandoverDeps } from './back/handover';
 import { accessTo, verifyThroughPort } from './back/port-verification';
 import { whyNotReturnedTo } from './source/returned-files';
 import { reportReturnedSessions } from './back/returned-sessions';
@@ -17,8 +16,7 @@ import { interruptibly } from './interruption';
 import { Confirmation } from './run/confirmation';
 import type { RunReport } from './run/run-report';
 import { foreignFence, listFences, removeFences } from './source/fences';
-import { listAll, loadState, withSource } from './source/source';
-import type { Source } from './source/source';
+import { listAll, loadState, withSource, type Source } from './source/source';
 import { counted, hexZxid } from './wording';
 
 interface BackDeps {

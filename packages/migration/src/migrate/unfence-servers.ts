@@ -5,10 +5,8 @@ import { identifyCluster } from './cluster/identity';
 import { ImportRun, Superseded } from './cluster/import-run';
 import { interruptibly } from './interruption';
 import { returnedZxidAt } from './run/cluster-checks';
-import { foreignFence, listFences, removeFences } from './source/fences';
-import type { PlacedFence } from './source/fences';
-import { listAll, withSource } from './source/source';
-import type { Source, SourceOptions } from './source/source';
+import { foreignFence, listFences, removeFences, type PlacedFence } from './source/fences';
+import { listAll, withSource, type Source, type SourceOptions } from './source/source';
 
 export interface UnfenceOptions extends SourceOptions {
   readonly force?: boolean;

@@ -3,13 +3,11 @@ import { OperatorError } from '../operator-error';
 import type { PortOptions } from './client-port/port-access';
 import type { PortComparison } from './client-port/port-comparison';
 import { compareFilesWithPort } from './client-port/files-and-port';
-import { compare } from './cluster/comparison';
-import type { Comparison } from './cluster/comparison';
+import { compare, type Comparison } from './cluster/comparison';
 import { downloadState } from './cluster/download-state';
 import { interruptibly } from './interruption';
 import { Selection } from './source/selection';
-import { loadState, withSource } from './source/source';
-import type { SourceOptions } from './source/source';
+import { loadState, withSource, type SourceOptions } from './source/source';
 
 export interface VerifyOptions extends SourceOptions {
   readonly dropSessions?: boolean;

@@ -1,6 +1,5 @@
 import { absolutePath, inParallel } from '@grove/subtree';
-import { relativeParentOf, COUNTER_MODULUS } from './side';
-import type { MirrorSide } from './side';
+import { COUNTER_MODULUS, relativeParentOf, type MirrorSide } from './side';
 
 /** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;

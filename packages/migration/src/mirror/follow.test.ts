@@ -1,9 +1,7 @@
-import { ErrorCode, GroveError, Right, anyone, readOnlyAcl } from '@grove/client';
-import type { Acl } from '@grove/client';
+import { ErrorCode, GroveError, Right, anyone, readOnlyAcl, type Acl } from '@grove/client';
 import { Interrupted } from '../operator-error';
 import { credentialFiles } from './credential-file';
-import { follow } from './follow';
-import type { FollowOptions } from './follow';
+import { follow, type FollowOptions } from './follow';
 import { MemoryTree, memoryCredentials, openAcl } from './memory-side.testkit';
 
 const never = new Promise<void>(() => undefined);

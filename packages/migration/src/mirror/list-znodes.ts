@@ -1,6 +1,5 @@
 import { inParallel } from '@grove/subtree';
-import { readFrom } from './side';
-import type { MirrorSide } from './side';
+import { readFrom, type MirrorSide } from './side';
 
 const READS_AT_A_TIME = 64;
 

@@ -1,9 +1,16 @@
-import { Right, digestIdentity } from '@grove/client';
-import type { Acl, Identity, NodeKind } from '@grove/client';
+import { Right, digestIdentity, type Acl, type Identity, type NodeKind } from '@grove/client';
 import { isSameIdentity } from '@grove/subtree';
 import type { CredentialStore } from './credential-file';
-import { SessionLostError, COUNTER_MODULUS, relativeParentOf, readDeniedError } from './side';
-import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
+import {
+  COUNTER_MODULUS,
+  SessionLostError,
+  readDeniedError,
+  relativeParentOf,
+  type MirrorSide,
+  type OpenSide,
+  type WriteOutcome,
+  type Znode,
+} from './side';
 
 export const openAcl: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 

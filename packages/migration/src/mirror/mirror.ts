@@ -3,8 +3,7 @@ import { absolutePath, isSameAcl, isSameData } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { SequenceCounters } from './counters';
-import { ReadDeniedError, relativeParentOf, readFrom } from './side';
-import type { WriteOutcome, MirrorSide, Znode } from './side';
+import { ReadDeniedError, readFrom, relativeParentOf, type MirrorSide, type WriteOutcome, type Znode } from './side';
 import type { CopyState } from './copy-state';
 import type { TargetWriter } from './target-writer';
 

@@ -1,9 +1,7 @@
-import { ErrorCode, GroveError, Right } from '@grove/client';
-import type { Acl } from '@grove/client';
+import { ErrorCode, GroveError, Right, type Acl } from '@grove/client';
 import { commonAcl, isSameAcl, isSameData } from '@grove/subtree';
 import { OperatorError } from '../operator-error';
-import { deniedError, relativeParentOf, readFrom } from './side';
-import type { MirrorSide, WriteOutcome, Znode } from './side';
+import { deniedError, readFrom, relativeParentOf, type MirrorSide, type WriteOutcome, type Znode } from './side';
 import type { TemporaryAccess } from './temporary-access';
 
 /** The result of a write that the target has permitted. */

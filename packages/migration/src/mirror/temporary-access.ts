@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { Right, digestIdentity, openAcl } from '@grove/client';
-import type { Acl, Identity } from '@grove/client';
+import { Right, digestIdentity, openAcl, type Acl, type Identity } from '@grove/client';
 import { absolutePath, grants, inParallel, isSameIdentity } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { CredentialStore } from './credential-file';
-import { SessionLostError, deniedError } from './side';
-import type { MirrorSide } from './side';
+import { SessionLostError, deniedError, type MirrorSide } from './side';
 
 const ZNODES_AT_A_TIME = 64;
 /** The server replaces this entry with the caller's identities. */

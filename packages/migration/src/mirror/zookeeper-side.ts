@@ -1,16 +1,12 @@
-import { ErrorCode, Right, errorName } from '@grove/client';
-import type { Acl, Identity, NodeKind } from '@grove/client';
-import { AddWatchMode, CreateFlag, EventType } from '@grove/zookeeper-wire';
-import type { ZooKeeperAcl, ZooKeeperRequest, ZooKeeperStat } from '@grove/zookeeper-wire';
+import { ErrorCode, Right, errorName, type Acl, type Identity, type NodeKind } from '@grove/client';
+import { AddWatchMode, CreateFlag, EventType, type ZooKeeperAcl, type ZooKeeperRequest, type ZooKeeperStat } from '@grove/zookeeper-wire';
 import { absolutePath, counterOf, isReserved, relativePath, temporaryChildren } from '@grove/subtree';
 import { POLICY_PATH } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { ZooKeeperAddress, ZooKeeperSecurity } from '../zookeeper-client/access';
 import { authenticate } from '../zookeeper-client/authenticate';
-import { ConnectionLost, UntrustedServer, ZooKeeperConnection } from '../zookeeper-client/connection';
-import type { ZooKeeperReply } from '../zookeeper-client/connection';
-import { ReadDeniedError, SessionLostError } from './side';
-import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
+import { ConnectionLost, UntrustedServer, ZooKeeperConnection, type ZooKeeperReply } from '../zookeeper-client/connection';
+import { ReadDeniedError, SessionLostError, type MirrorSide, type OpenSide, type WriteOutcome, type Znode } from './side';
 
 const OPEN_TIMEOUT_MS = 5_000;
 const PAUSE_MS = 200;

@@ -1,5 +1,4 @@
-import { Right } from '@grove/wire';
-import type { Acl } from '@grove/wire';
+import { Right, type Acl } from '@grove/wire';
 import { decodeAcl } from '../files/stored-acl';
 import { keyOf } from './znode-path';
 

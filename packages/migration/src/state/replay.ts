@@ -2,11 +2,9 @@ import { isAscii } from 'node:buffer';
 import type { Operation, Transaction } from '../files/transaction';
 import { hex } from '../zxid';
 import type { DataTree } from './data-tree';
-import { UndoJournal } from './undo-journal';
-import type { Undo } from './undo-journal';
+import { UndoJournal, type Undo } from './undo-journal';
 import { bytesOfKey, keyOf, parentOf, pathText } from './znode-path';
-import { ZnodeRecord } from './znode-record';
-import type { RecordStat } from './znode-record';
+import { ZnodeRecord, type RecordStat } from './znode-record';
 
 /** A point in ZooKeeper's history, and what is known there. */
 export interface Position {

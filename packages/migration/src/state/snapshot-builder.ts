@@ -1,6 +1,5 @@
 import { isSessionOwner } from '../files/ephemeral-owner';
-import { OPEN_ACL_NUMBER } from '../files/snapshot-file';
-import type { SnapshotSink, StoredStat } from '../files/snapshot-file';
+import { OPEN_ACL_NUMBER, type SnapshotSink, type StoredStat } from '../files/snapshot-file';
 import { counterOf } from '../zxid';
 import { OPEN_ACL, UNKNOWN_ACL } from './acl-table';
 import { DataTree } from './data-tree';

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { FakeLeader } from './fake-leader';
-import type { FakeLeaderOptions, FakeRequest } from './fake-leader';
+import { FakeLeader, type FakeLeaderOptions, type FakeRequest } from './fake-leader';
 import { FakeServer } from './fake-server';
 import type { Compression } from './snapshot-writer';
 

@@ -5,8 +5,7 @@ import { adler32 } from '../files/adler';
 import { END_MARKER, FORMAT_VERSION, LOG_MAGIC } from '../files/log-file';
 import type { ServerFile, ServerFiles } from '../server-files';
 import type { FakeLeader, FakeTransaction } from './fake-leader';
-import { encodeSnapshot } from './snapshot-writer';
-import type { Compression } from './snapshot-writer';
+import { encodeSnapshot, type Compression } from './snapshot-writer';
 
 /** A server's files, in memory. */
 export class FakeServer implements ServerFiles {

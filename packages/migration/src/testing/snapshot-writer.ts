@@ -6,8 +6,7 @@ import { adler32 } from '../files/adler';
 import { FORMAT_VERSION } from '../files/log-file';
 import { SNAPPY_MAGIC } from '../files/snapshot-content';
 import { OPEN_ACL_NUMBER, SNAPSHOT_MAGIC } from '../files/snapshot-file';
-import { storedOwnerOf, writeData, writeStoredAcl } from './fake-leader';
-import type { FakeLeader } from './fake-leader';
+import { storedOwnerOf, writeData, writeStoredAcl, type FakeLeader } from './fake-leader';
 
 /** A snapshot's file name suffix. */
 export type Compression = '' | '.gz' | '.snappy';

@@ -1,6 +1,5 @@
 import { OperatorError } from '../operator-error';
-import { ConnectionLost } from './connection';
-import type { ZooKeeperConnection } from './connection';
+import { ConnectionLost, type ZooKeeperConnection } from './connection';
 import { authenticateWithSasl } from './sasl';
 import type { ZooKeeperSecurity } from './access';
 

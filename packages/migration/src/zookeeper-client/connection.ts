@@ -1,7 +1,5 @@
-import { connect as connectTcp, isIP } from 'node:net';
-import type { Socket } from 'node:net';
-import { TLSSocket, checkServerIdentity, connect as connectTls } from 'node:tls';
-import type { SecureContext } from 'node:tls';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { TLSSocket, checkServerIdentity, connect as connectTls, type SecureContext } from 'node:tls';
 import {
   JuteReader,
   JuteWriter,
@@ -15,8 +13,10 @@ import {
   readResult,
   writeConnectRequest,
   writeRequest,
+  type ZooKeeperEvent,
+  type ZooKeeperRequest,
+  type ZooKeeperResult,
 } from '@grove/zookeeper-wire';
-import type { ZooKeeperEvent, ZooKeeperRequest, ZooKeeperResult } from '@grove/zookeeper-wire';
 
 const SESSION_TIMEOUT_MS = 30_000;
 /**

@@ -1,7 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { SASL_REALM } from '@grove/wire';
-import { NO_CHALLENGE, SaslFailure } from './sasl';
-import type { SaslMechanism } from './sasl';
+import { NO_CHALLENGE, SaslFailure, type SaslMechanism } from './sasl';
 
 /** ZooKeeper uses the same fixed name as realm and as server name. */
 const DIGEST_URI = `zookeeper/${SASL_REALM}`;

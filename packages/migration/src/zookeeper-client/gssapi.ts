@@ -1,6 +1,5 @@
 import { GssError, Initiator, LibraryError } from '@grove/gssapi';
-import { NO_CHALLENGE, SaslFailure } from './sasl';
-import type { SaslExchange, SaslMechanism } from './sasl';
+import { NO_CHALLENGE, SaslFailure, type SaslExchange, type SaslMechanism } from './sasl';
 
 /** The bit for "no security layer" in the first byte of the offer and of the choice (RFC 4752, section 3.3). */
 const NO_SECURITY_LAYER = 1;

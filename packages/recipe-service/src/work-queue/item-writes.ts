@@ -1,6 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart } from '@grove/wire';
-import type { MultiPart, RecipeRequest, UnaryAnswer } from '@grove/wire';
+import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart, type MultiPart, type RecipeRequest, type UnaryAnswer } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';

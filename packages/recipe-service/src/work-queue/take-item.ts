@@ -1,5 +1,13 @@
-import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
-import type { Encodable, MultiPart, RecipeRequest, RecipeResponse, Stat } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeUtf8,
+  encodeUtf8,
+  type Encodable,
+  type MultiPart,
+  type RecipeRequest,
+  type RecipeResponse,
+  type Stat,
+} from '@grove/wire';
 import type { LiveIndex } from '../live-index';
 import { CONFLICT_CODES, LOST, type Participant } from '../participant';
 import { fail, type Task } from '../task';

@@ -1,6 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
-import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse } from '@grove/wire';
+import { ErrorCode, decodeUtf8, encodeUtf8, type Encodable, type RecipeMethod, type RecipeRequest, type RecipeResponse } from '@grove/wire';
 import { awaiting, runTask, type Task } from '../task';
 import { QueueTestCluster, creation, encodePart, path } from './work-queue.testkit';
 

@@ -1,5 +1,13 @@
-import { CauseMessage, ErrorCode, POLICY_PATH, decodeMessage } from '@grove/wire';
-import type { ExportStep, ImportBatch, ImportChange, ImportedSession } from '@grove/wire';
+import {
+  CauseMessage,
+  ErrorCode,
+  POLICY_PATH,
+  decodeMessage,
+  type ExportStep,
+  type ImportBatch,
+  type ImportChange,
+  type ImportedSession,
+} from '@grove/wire';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
 import type { PolicyZnode } from '../policy/policy-znode';

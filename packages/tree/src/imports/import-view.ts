@@ -1,5 +1,4 @@
-import { NodeKindNames } from '@grove/wire';
-import type { Acl, ImportPhase, ImportedSession, ImportedZnode } from '@grove/wire';
+import { NodeKindNames, type Acl, type ImportPhase, type ImportedSession, type ImportedZnode } from '@grove/wire';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { PolicyZnode } from '../policy/policy-znode';

@@ -1,5 +1,4 @@
-import { NodeKindNumber } from '@grove/wire';
-import type { Acl, ImportedZnode } from '@grove/wire';
+import { NodeKindNumber, type Acl, type ImportedZnode } from '@grove/wire';
 import { PathScan } from '../memory/path-scan';
 import { compareCreation } from '../memory/sibling-order';
 import { utf8Bytes } from '../memory/utf8';

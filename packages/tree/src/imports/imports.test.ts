@@ -1,6 +1,16 @@
 import { SeededRandom } from '@grove/test-kit';
-import { EntryKind, ErrorCode, POLICY_PATH, encodeUtf8, encodeMessage } from '@grove/wire';
-import type { Acl, ExportStep, ImportBatch, ImportChange, ImportedZnode } from '@grove/wire';
+import {
+  EntryKind,
+  ErrorCode,
+  POLICY_PATH,
+  encodeMessage,
+  encodeUtf8,
+  type Acl,
+  type ExportStep,
+  type ImportBatch,
+  type ImportChange,
+  type ImportedZnode,
+} from '@grove/wire';
 import { Feature } from '../feature-level';
 import { importedSecretHash } from '../state/imported-secret';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';

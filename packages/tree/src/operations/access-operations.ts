@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField, type OperationView } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { utf8Bytes } from '../memory/utf8';
 import { varintBytes } from '../memory/varint';

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, decodeUtf8, ErrorCode, ByteReader, AclView, IdentityView } from '@grove/wire';
+import { AclView, ByteReader, CauseMessage, ErrorCode, IdentityView, decodeUtf8, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ADMIN } from '../policy/policy';
 import { isPolicyPath } from '../policy/policy-znode';

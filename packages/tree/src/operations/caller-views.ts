@@ -1,5 +1,4 @@
-import type { OperationReader } from '@grove/wire';
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, type OperationReader } from '@grove/wire';
 import { writeUtf8 } from '../memory/utf8';
 import { SubtreeFlag } from '../policy/grants';
 import type { ResolvedPrincipal } from '../policy/principals';

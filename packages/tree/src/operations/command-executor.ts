@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, policyMistakes } from '@grove/wire';
+import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, policyMistakes, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';

@@ -1,5 +1,4 @@
-import type { OperationReader } from '@grove/wire';
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, type OperationReader } from '@grove/wire';
 import type { Session } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import { UndoLog } from '../state/undo-log';

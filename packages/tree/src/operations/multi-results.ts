@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, type OperationView } from '@grove/wire';
 import { copyBytes } from '../memory/byte-arena';
 import { varintBytes, writeInt32, writeVarint } from '../memory/varint';
 import type { AnswerEncoder } from './answer-encoder';

@@ -1,6 +1,5 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, type MultiPart, type Operation } from '@grove/wire';
 import { createHash } from 'node:crypto';
-import type { MultiPart, Operation } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
 import { SnapshotFormat } from '../snapshot/snapshot-format';

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, type OperationView } from '@grove/wire';
 import type { TreeState } from '../state/tree-state';
 import type { AuditedOperation, Auditor } from '../types';
 import type { AccessCheck } from './access-check';

@@ -1,5 +1,4 @@
-import type { Operation } from '@grove/wire';
-import { encodeOperation, EntryKind, ErrorCode } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeOperation, type Operation } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CHILDREN_TOKEN_VERSION } from '@grove/wire';
+import { CHILDREN_TOKEN_VERSION, type OperationView } from '@grove/wire';
 import { RecordReader, RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';

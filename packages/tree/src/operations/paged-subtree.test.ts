@@ -1,6 +1,15 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8 } from '@grove/wire';
-import type { AccessRule, Acl, GetSubtreeRequest, GetSubtreeResponse } from '@grove/wire';
+import {
+  ErrorCode,
+  POLICY_ACL,
+  POLICY_PATH,
+  encodePolicy,
+  encodeUtf8,
+  type AccessRule,
+  type Acl,
+  type GetSubtreeRequest,
+  type GetSubtreeResponse,
+} from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
+import { CauseMessage, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, type OperationView } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
 import { Field, RowKind } from '../memory/znode-columns';

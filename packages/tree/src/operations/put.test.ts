@@ -1,5 +1,15 @@
-import { ErrorCode, MZXID_ABSENT, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8, errorName } from '@grove/wire';
-import type { AccessRule, Acl, PutRequest } from '@grove/wire';
+import {
+  ErrorCode,
+  MZXID_ABSENT,
+  POLICY_ACL,
+  POLICY_PATH,
+  encodePolicy,
+  encodeUtf8,
+  errorName,
+  type AccessRule,
+  type Acl,
+  type PutRequest,
+} from '@grove/wire';
 import { TreeDriver, loadSnapshot, type Applied } from '../testing/tree-driver';
 
 const ANN = { caller: ['x509:CN=ann'] };

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, KEEP_LIMIT, OperationField, isWithin, ByteReader, QuotaView } from '@grove/wire';
+import { ByteReader, CauseMessage, ErrorCode, KEEP_LIMIT, OperationField, QuotaView, isWithin, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';

@@ -1,6 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, KEEP_LIMIT } from '@grove/wire';
-import type { Operation, Quota } from '@grove/wire';
+import { ErrorCode, KEEP_LIMIT, type Operation, type Quota } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ZnodeColumns } from '../memory/znode-columns';
 import { QuotaTable } from '../state/quota-table';

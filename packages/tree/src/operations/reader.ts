@@ -1,5 +1,4 @@
-import type { OperationReader, OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, OperationField } from '@grove/wire';
+import { CauseMessage, ErrorCode, OperationField, type OperationReader, type OperationView } from '@grove/wire';
 import { readUtf8 } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';

@@ -1,5 +1,13 @@
-import { encodeOperation, EntryKind, ErrorCode } from '@grove/wire';
-import type { Acl, GetChildrenRequest, MultiPart, Operation, ReadPart } from '@grove/wire';
+import {
+  EntryKind,
+  ErrorCode,
+  encodeOperation,
+  type Acl,
+  type GetChildrenRequest,
+  type MultiPart,
+  type Operation,
+  type ReadPart,
+} from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,5 +1,4 @@
-import { EntryKind, ErrorCode } from '@grove/wire';
-import type { CreateRequest, NodeKind } from '@grove/wire';
+import { EntryKind, ErrorCode, type CreateRequest, type NodeKind } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { loadSnapshot, TreeDriver } from '../testing/tree-driver';
 import { TTL_MS_MAX, UNUSED_CONTAINER_MS_MAX } from '../tree-limits';

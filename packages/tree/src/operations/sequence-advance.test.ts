@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { Operation } from '@grove/wire';
+import { ErrorCode, type Operation } from '@grove/wire';
 import { TreeDriver } from '../testing/tree-driver';
 
 const advance = (next: number): Operation => ({ type: 'advanceSequence', path: '/q', next });

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode } from '@grove/wire';
+import { CauseMessage, ErrorCode, type OperationView } from '@grove/wire';
 import type { ZnodeStore } from '../state/znode-store';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';

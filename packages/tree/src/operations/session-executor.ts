@@ -1,5 +1,4 @@
-import { decodeMessage } from '@grove/wire';
-import { ErrorCode, isMigrating } from '@grove/wire';
+import { ErrorCode, decodeMessage, isMigrating } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
 import { LOGIN_LENGTH_MAX, isLogin, withoutReplacedToken } from '../state/login';

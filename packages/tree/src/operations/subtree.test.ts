@@ -1,5 +1,4 @@
-import { EntryKind, ErrorCode } from '@grove/wire';
-import type { Acl, CreateRequest, MultiPart, Operation } from '@grove/wire';
+import { EntryKind, ErrorCode, type Acl, type CreateRequest, type MultiPart, type Operation } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { ZnodeStore } from '../state/znode-store';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';

@@ -1,5 +1,4 @@
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode, POLICY_PATH } from '@grove/wire';
+import { CauseMessage, ErrorCode, POLICY_PATH, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';

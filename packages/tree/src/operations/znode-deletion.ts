@@ -1,6 +1,5 @@
 import { isLockName } from '@grove/lock-rules';
-import type { OperationView } from '@grove/wire';
-import { CauseMessage, ErrorCode } from '@grove/wire';
+import { CauseMessage, ErrorCode, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { readUtf8 } from '../memory/utf8';
 import { Field, RowKind } from '../memory/znode-columns';

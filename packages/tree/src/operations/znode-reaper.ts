@@ -1,5 +1,4 @@
-import { decodeMessage } from '@grove/wire';
-import { ErrorCode, isMigrating } from '@grove/wire';
+import { ErrorCode, decodeMessage, isMigrating } from '@grove/wire';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';

@@ -1,6 +1,16 @@
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8, errorName, rightNames } from '@grove/wire';
-import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
+import {
+  ErrorCode,
+  POLICY_ACL,
+  POLICY_PATH,
+  encodePolicy,
+  encodeUtf8,
+  errorName,
+  rightNames,
+  type AccessPolicy,
+  type AccessRule,
+  type Operation,
+} from '@grove/wire';
 import { encodeLogin } from '../state/login';
 import { TEST_LIMITS, TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,6 +1,5 @@
 import { SeededRandom, startCpuTimer } from '@grove/test-kit';
-import { ErrorCode } from '@grove/wire';
-import type { CreateRequest, MultiPart, Operation, Quota } from '@grove/wire';
+import { ErrorCode, type CreateRequest, type MultiPart, type Operation, type Quota } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { ReferenceTree } from '../testing/reference-tree';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';

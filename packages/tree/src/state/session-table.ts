@@ -1,6 +1,5 @@
 import type { SessionView } from '../types';
-import type { DigestSum, ItemHasher } from './digest';
-import { ItemSeed } from './digest';
+import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { zookeeperIdIn } from './imported-secret';
 import { AnswerMemory, StoredAnswers } from './stored-answers';
 

@@ -1,6 +1,5 @@
 import { Field, NumberField } from '../memory/znode-columns';
-import type { ChangeHistory } from './change-history';
-import { ChangeNumber } from './change-history';
+import { ChangeNumber, type ChangeHistory } from './change-history';
 import type { ZnodeStore } from './znode-store';
 
 /** Marks a data change that produces no history record or watch event. */

@@ -1,12 +1,39 @@
 import { isLockName } from '@grove/lock-rules';
-import { ErrorCode, MZXID_ABSENT, END_OF_ZXID, encodeCursor } from '@grove/wire';
-import type { CreateRequest, MultiPart, MultiPartResult, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
-import type { DeleteRequest, GetSubtreeRequest, PutRequest, ReadPartSuccess, SubtreeNode } from '@grove/wire';
+import {
+  END_OF_ZXID,
+  ErrorCode,
+  MZXID_ABSENT,
+  encodeCursor,
+  type CreateRequest,
+  type DeleteRequest,
+  type GetSubtreeRequest,
+  type MultiPart,
+  type MultiPartResult,
+  type NodeKind,
+  type Operation,
+  type OperationResult,
+  type PutRequest,
+  type Quota,
+  type ReadPart,
+  type ReadPartSuccess,
+  type Stat,
+  type SubtreeNode,
+} from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
 import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from '../state/request-ids';
-import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
-import type { ReferenceAcl, ReferenceCaller } from './reference-access';
+import {
+  ANONYMOUS,
+  OPEN_ACL,
+  READ_ONLY_ACL,
+  RIGHT,
+  expandAcl,
+  grants,
+  identityOf,
+  withoutHash,
+  type ReferenceAcl,
+  type ReferenceCaller,
+} from './reference-access';
 
 /**
  * A reference model of the state machine, built from plain objects and maps. Its only optimization is that it avoids scanning all znodes.

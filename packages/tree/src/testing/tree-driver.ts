@@ -1,5 +1,13 @@
-import { ByteReader, decodeResult, encodeOperation, EntryKind, operationTypeOf, encodeMessage } from '@grove/wire';
-import type { Operation, OperationResult } from '@grove/wire';
+import {
+  ByteReader,
+  EntryKind,
+  decodeResult,
+  encodeMessage,
+  encodeOperation,
+  operationTypeOf,
+  type Operation,
+  type OperationResult,
+} from '@grove/wire';
 import { SnapshotLoader } from '../snapshot-loader';
 import { Tree } from '../tree';
 import type {

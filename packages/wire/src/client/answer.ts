@@ -1,11 +1,8 @@
 import { ByteReader } from '../encoding/byte-reader';
-import { decodeMessage, encodeMessage } from '../encoding/message';
-import type { Encodable } from '../encoding/message';
-import { codecs } from '../generated/messages';
-import type { Answer, MultiPartResult, MultiReadPartResult } from '../generated/messages';
+import { decodeMessage, encodeMessage, type Encodable } from '../encoding/message';
+import { codecs, type Answer, type MultiPartResult, type MultiReadPartResult } from '../generated/messages';
 import { AnswerView } from '../generated/views';
-import { operationSpecs, rpcNameOf } from './operation-table';
-import type { OperationType } from './operation-table';
+import { operationSpecs, rpcNameOf, type OperationType } from './operation-table';
 
 /** The tree and the engine exchange responses as Answer messages without an ID. */
 

@@ -1,10 +1,8 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, integerFieldLength } from '../encoding/byte-writer';
-import { codecs } from '../generated/messages';
-import type { SessionStarted } from '../generated/messages';
+import { codecs, type SessionStarted } from '../generated/messages';
 import { AnswerView, ItemField } from '../generated/views';
-import { isKnownEvent } from './watch';
-import type { KnownEvent } from './watch';
+import { isKnownEvent, type KnownEvent } from './watch';
 
 const writeFrame = codecs.SessionRequest.write;
 const readEvent = codecs.WatchEvent.read;

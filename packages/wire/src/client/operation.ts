@@ -1,9 +1,15 @@
 import { ByteWriter } from '../encoding/byte-writer';
 import { decodeMessage } from '../encoding/message';
-import { codecs } from '../generated/messages';
-import type { CheckNotExistsRequest, CheckRequest, CreateRequest, DeleteRequest, Request, SetDataRequest } from '../generated/messages';
-import { OperationField } from './operation-table';
-import type { OperationType } from './operation-table';
+import {
+  codecs,
+  type CheckNotExistsRequest,
+  type CheckRequest,
+  type CreateRequest,
+  type DeleteRequest,
+  type Request,
+  type SetDataRequest,
+} from '../generated/messages';
+import { OperationField, type OperationType } from './operation-table';
 
 /** An operation is encoded as the oneof field of a Request. Replicas forward, log and apply these bytes without re-encoding them. */
 export type Operation = NonNullable<Request['operation']>;

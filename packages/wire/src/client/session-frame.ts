@@ -1,13 +1,10 @@
 import { ByteReader } from '../encoding/byte-reader';
-import { varintLength } from '../encoding/byte-writer';
-import type { ByteWriter } from '../encoding/byte-writer';
+import { varintLength, type ByteWriter } from '../encoding/byte-writer';
 import type { Encodable } from '../encoding/message';
 import { WriterPool } from '../encoding/writer-pool';
-import { codecs } from '../generated/messages';
-import type { Item, SessionStarted } from '../generated/messages';
+import { codecs, type Item, type SessionStarted } from '../generated/messages';
 import { RequestView as ReusedRequest, SessionRequestView } from '../generated/views';
-import { writeWatchEvent } from './watch';
-import type { EncodedEventDetails } from './watch';
+import { writeWatchEvent, type EncodedEventDetails } from './watch';
 import { causeOf } from './remedies';
 
 /** The server side of the Session stream: decodes request frames and encodes response frames. */

@@ -1,15 +1,11 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
-import { decodeMessage, encodeMessage } from '../encoding/message';
-import type { Encodable } from '../encoding/message';
+import { decodeMessage, encodeMessage, type Encodable } from '../encoding/message';
 import { pooledCopy } from '../encoding/pooled-copy';
-import { codecs } from '../generated/messages';
-import type { CallOptions } from '../generated/messages';
-import { readAnswer } from './answer';
-import type { OperationResult } from './answer';
+import { codecs, type CallOptions } from '../generated/messages';
+import { readAnswer, type OperationResult } from './answer';
 import type { Operation } from './operation';
-import { OperationField, operationSpecs, rpcNameOf } from './operation-table';
-import type { OperationType, OperationsWith } from './operation-table';
+import { OperationField, operationSpecs, rpcNameOf, type OperationType, type OperationsWith } from './operation-table';
 
 /**
  * Codecs for unary calls. Unary calls carry the same operations as the Session stream, but add CallOptions to the request and the zxid to

@@ -1,7 +1,6 @@
 import type { ByteWriter } from '../encoding/byte-writer';
 import { decodeMessage } from '../encoding/message';
-import { WatchEventTypeNames, codecs } from '../generated/messages';
-import type { Messages, ReceivedEvent, WatchEventType } from '../generated/messages';
+import { WatchEventTypeNames, codecs, type Messages, type ReceivedEvent, type WatchEventType } from '../generated/messages';
 
 /** An event of a type that this version knows. Clients skip the others. */
 export interface KnownEvent extends ReceivedEvent {

@@ -1,5 +1,4 @@
-import { codecs } from '../generated/messages';
-import type { Messages } from '../generated/messages';
+import { codecs, type Messages } from '../generated/messages';
 import type { methods } from '../generated/tables';
 import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';

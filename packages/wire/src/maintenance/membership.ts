@@ -1,5 +1,4 @@
-import { decodeMessage, encodeMessage } from '../encoding/message';
-import type { Encodable } from '../encoding/message';
+import { decodeMessage, encodeMessage, type Encodable } from '../encoding/message';
 import type { CallOptions, MemberAddress, Messages } from '../generated/messages';
 
 /** A membership change to pass to {@link changeMembers}. */

@@ -1,7 +1,6 @@
 import { ByteWriter, varintLength } from '../encoding/byte-writer';
 import { claimHeadroom } from '../encoding/headroom';
-import { decodeMessage, encodeMessage } from '../encoding/message';
-import type { Encodable } from '../encoding/message';
+import { decodeMessage, encodeMessage, type Encodable } from '../encoding/message';
 import { codecs } from '../generated/messages';
 import type { AppendMessage, ControlMessage, SnapshotMessage } from './peer-message';
 

@@ -1,13 +1,10 @@
-import { readConnectResponse, writeConnectRequest } from '../connect';
-import type { ConnectRequest, ConnectResponse } from '../connect';
+import { readConnectResponse, writeConnectRequest, type ConnectRequest, type ConnectResponse } from '../connect';
 import { JuteReader } from '../jute-reader';
 import { JuteWriter } from '../jute-writer';
 import { OpCode, Xid } from '../op-code';
 import { PacketStream } from '../packet-stream';
-import { readEvent, readReplyHeader, readResult } from '../reply';
-import type { ReplyHeader, ZooKeeperResult } from '../reply';
-import { writeRequest } from '../request';
-import type { ZooKeeperRequest } from '../request';
+import { readEvent, readReplyHeader, readResult, type ReplyHeader, type ZooKeeperResult } from '../reply';
+import { writeRequest, type ZooKeeperRequest } from '../request';
 
 export interface Reply extends ReplyHeader {
   /** The result of the request, or null if the request failed. */

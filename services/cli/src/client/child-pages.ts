@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/client';
-import type { Stat } from '@grove/client';
+import { ErrorCode, type Stat } from '@grove/client';
 import { hasCode } from '../errors/cli-error';
 import { joinPath } from './walk-tree';
 import type { ZnodeReader } from './znode-reader';

@@ -2,8 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ErrorCode, GroveError, currentPems } from '@grove/client';
 import { subjectOfLines } from '@grove/wire';
-import { passwordsOf } from './context';
-import type { Context } from './context';
+import { passwordsOf, type Context } from './context';
 import { CliError, hasWildcard } from '../errors/cli-error';
 
 /** For errors that arrive with only a code. Each pattern is matched against the command's name. */

@@ -1,18 +1,14 @@
 import { readFileSync } from 'node:fs';
-import { connect, currentPems } from '@grove/client';
-import type { GroveClient, TlsOptions } from '@grove/client';
-import { authOfFile, parseAuth, tokenOfFile } from '@grove/client/dist/credential-files';
-import type { TextAuth } from '@grove/client/dist/credential-files';
+import { connect, currentPems, type GroveClient, type TlsOptions } from '@grove/client';
+import { authOfFile, parseAuth, tokenOfFile, type TextAuth } from '@grove/client/dist/credential-files';
 import { secretFileMistake } from '@grove/http2';
 import { isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
-import { withoutChroot } from './chroot';
-import type { Chrooted } from './chroot';
+import { withoutChroot, type Chrooted } from './chroot';
 import { explainNoSession } from './connection-error';
 import type { EarlierWrites } from './earlier-writes';
 import type { OutputFormat } from '../output/format';
-import { screenOf } from '../output/screen';
-import type { Screen } from '../output/screen';
+import { screenOf, type Screen } from '../output/screen';
 import type { Terminal } from '../output/terminal';
 import { parseEndpoints } from '../input/endpoints';
 

@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { inParallel } from '@grove/subtree';
 import { hasCode } from '../errors/cli-error';
 import type { Progress } from '../output/progress';

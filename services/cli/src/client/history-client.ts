@@ -1,8 +1,6 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { CliError, usageError } from '../errors/cli-error';
-import { withClient } from './context';
-import type { Context } from './context';
+import { withClient, type Context } from './context';
 
 /** Returns the command that helps with a failed query. The server's message has every other remedy. */
 function hintOf({ code, causeName }: GroveError): string | undefined {

@@ -1,8 +1,6 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { CliError, hasCode } from '../errors/cli-error';
-import { withClient } from './context';
-import type { Context } from './context';
+import { withClient, type Context } from './context';
 
 const CHECK_TIMEOUT_MS = 2_000;
 

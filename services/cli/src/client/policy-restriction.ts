@@ -1,10 +1,8 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { liftedDenialError } from '@grove/subtree/dist/denials';
 import { POLICY_PATH } from '@grove/wire';
 import { CliError, hasCode } from '../errors/cli-error';
-import { withWholeTree } from './context';
-import type { Context } from './context';
+import { withWholeTree, type Context } from './context';
 import { retryThrottled } from './retry-throttled';
 
 /**

@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 
 const THROTTLED_MS_MIN = 50;
 

@@ -1,12 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, MultiError, digestIdentity, serverInfo } from '@grove/client';
-import type { GroveClient, Identity, ServerInfo } from '@grove/client';
-import { Cluster, SubtreeError } from '@grove/subtree';
-import type { Answer, Connection, Request } from '@grove/subtree';
+import {
+  ErrorCode,
+  GroveError,
+  MultiError,
+  digestIdentity,
+  serverInfo,
+  type GroveClient,
+  type Identity,
+  type ServerInfo,
+} from '@grove/client';
+import { Cluster, SubtreeError, type Answer, type Connection, type Request } from '@grove/subtree';
 import { isReservedIn } from './chroot';
-import { withClient } from './context';
-import { passwordsOf } from './context';
-import type { Context } from './context';
+import { passwordsOf, withClient, type Context } from './context';
 
 /** Enough to fill the session's batches, and below its limit on outstanding requests. */
 const CONCURRENCY = 128;

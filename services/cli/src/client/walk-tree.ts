@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { Stat } from '@grove/client';
+import { ErrorCode, GroveError, type Stat } from '@grove/client';
 import type { ZnodeReader } from './znode-reader';
 
 export function joinPath(parent: string, name: string): string {

@@ -1,10 +1,17 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, PastSubtree, Stat } from '@grove/client';
+import {
+  ErrorCode,
+  GroveError,
+  type Acl,
+  type GroveClient,
+  type HistoricalZnode,
+  type HistoryMoment,
+  type PastSubtree,
+  type Stat,
+} from '@grove/client';
 import { isUnchangedSince } from '@grove/subtree/dist/paths';
 import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';
-import { withClient } from './context';
-import type { Context } from './context';
+import { withClient, type Context } from './context';
 import { withHistory } from './history-client';
 import { warnIfPartial } from './policy-restriction';
 

@@ -1,5 +1,4 @@
-import { Option } from 'commander';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/client/dist/variables';
 import { cleanSetting } from '@grove/wire';
 import { durationIn } from '../input/duration';

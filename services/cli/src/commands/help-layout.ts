@@ -1,5 +1,4 @@
-import { Help } from 'commander';
-import type { Command } from 'commander';
+import { Help, type Command } from 'commander';
 
 /** Formats help like Commander, but lists the subcommands before the options. */
 export function formatHelp(command: Command, help: Help): string {

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
 import { explainForCommand, withFileRemedy } from '../client/command-remedies';
 import { explainFailedCall, explainSessionless } from '../client/connection-error';
-import { Interrupted, newContext } from '../client/context';
-import type { Context, GlobalOptions } from '../client/context';
+import { Interrupted, newContext, type Context, type GlobalOptions } from '../client/context';
 import { explainMissingChroot } from '../client/missing-chroot';
 import { resolveCluster } from '../client/resolve-cluster';
 import { awaitCluster, isSessionless } from '../diagnostics/await-cluster';

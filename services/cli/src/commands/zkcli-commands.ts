@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import type { Context } from '../client/context';
-import { parseInteger, lazily } from './declaration';
-import type { Handler, ToAction } from './declaration';
+import { lazily, parseInteger, type Handler, type ToAction } from './declaration';
 import type { RemoveOptions } from './subtree/remove';
 
 const remove = lazily(async () => (await import('./subtree/remove.js')).remove);

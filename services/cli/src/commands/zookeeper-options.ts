@@ -1,5 +1,4 @@
-import { Option } from 'commander';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { cleanSetting } from '@grove/wire';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';
 import type { SecurityOptions } from '../zookeeper/security';

@@ -2,8 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { status } from '@grove/client';
 import { PROBE_TIMEOUT_MS } from './probe';
 import { describeMistakes } from '../client/connection-error';
-import { reportingDelay, unlessInterrupted } from '../client/context';
-import type { Context } from '../client/context';
+import { reportingDelay, unlessInterrupted, type Context } from '../client/context';
 
 const RETRY_MS = 250;
 /** The time that a command gets after the wait has used up --timeout. */

@@ -3,8 +3,7 @@ import { ErrorCode, terminateSession } from '@grove/client';
 import { inParallel } from '@grove/subtree';
 import { probeAllReplicas } from './probe-replicas';
 import { CliError, hasCode } from '../errors/cli-error';
-import { unlessInterrupted } from '../client/context';
-import type { Context } from '../client/context';
+import { unlessInterrupted, type Context } from '../client/context';
 
 const CLOSE_TIMEOUT_MS = 5_000;
 const CONCURRENT_CLOSES = 16;

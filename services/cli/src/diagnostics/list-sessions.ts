@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { SessionsFilter } from '@grove/client';
+import { ErrorCode, GroveError, type SessionsFilter } from '@grove/client';
 import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { probeOptions } from './probe';

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, RelayError, callsTo, localMembers, relayedCalls } from '@grove/client';
-import type { ClusterMember } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/client';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, probeFailureOf, type Probe, type Question } from './probe';

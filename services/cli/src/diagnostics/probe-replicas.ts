@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls } from '@grove/client';
-import type { ClusterMember } from '@grove/client';
+import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/client';
 import { isResponding, type ProbedReplica } from '@grove/diagnosis';
 import { describeMistake } from '../client/connection-error';
 import type { Context } from '../client/context';

@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError, callsTo, relayedCalls } from '@grove/client';
-import type { ReplicaCalls } from '@grove/client';
+import { ErrorCode, GroveError, callsTo, relayedCalls, type ReplicaCalls } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
 
 /**

@@ -11,10 +11,8 @@ import {
   isAlias,
   isPathFile,
 } from '@grove/subtree/dist/export-layout';
-import { parseMetadata } from '@grove/subtree/dist/export-metadata';
-import type { Metadata } from '@grove/subtree/dist/export-metadata';
-import { Right, forbiddenPathCharacter, parentOf } from '@grove/wire';
-import type { Acl } from '@grove/wire';
+import { parseMetadata, type Metadata } from '@grove/subtree/dist/export-metadata';
+import { Right, forbiddenPathCharacter, parentOf, type Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { GitIgnored } from './git-ignored';
 import { textOfFile } from '../input/text-file';

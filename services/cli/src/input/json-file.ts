@@ -1,5 +1,4 @@
-import { parse } from '@humanwhocodes/momoa';
-import type { ValueNode } from '@humanwhocodes/momoa';
+import { parse, type ValueNode } from '@humanwhocodes/momoa';
 import { usageError } from '../errors/cli-error';
 import { textOfFile } from './text-file';
 

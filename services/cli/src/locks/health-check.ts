@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatError } from '../errors/cli-error';
-import { runCommand } from './run-command';
-import type { CommandOptions } from './run-command';
+import { runCommand, type CommandOptions } from './run-command';
 
 /** Until the first success, checks run at least this often, so that a service is registered soon after it has started. */
 const STARTUP_INTERVAL_MS_MAX = 1_000;

@@ -1,5 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { Child, GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type Child, type GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { escapeControlsInLine } from '../output/escape-controls';
 

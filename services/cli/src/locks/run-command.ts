@@ -1,5 +1,4 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess, StdioOptions } from 'node:child_process';
+import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -10,8 +9,7 @@ import { formatError, usageError } from '../errors/cli-error';
 import { hasNoTerminal, isUnderNohup, survivesHangup } from '../output/hangup';
 import { reportZombies } from './first-process';
 import { startWatchdog } from './job-watchdog';
-import { isInBackground, leavesOf, ownSession, sharedSession } from './job-processes';
-import type { JobProcesses } from './job-processes';
+import { isInBackground, leavesOf, ownSession, sharedSession, type JobProcesses } from './job-processes';
 
 /** The forwarded signals that always ask a program to exit. SIGHUP is not among them, because many services reload on it. */
 export const STOP_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGTERM', 'SIGQUIT']);

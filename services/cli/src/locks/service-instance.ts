@@ -2,8 +2,7 @@ import type { Recipes, Registration } from '@grove/recipes';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';
 import { ChangeFlag } from './change-flag';
-import { monitorHealth } from './health-check';
-import type { HealthCheck } from './health-check';
+import { monitorHealth, type HealthCheck } from './health-check';
 import { RetryReport, closeRecipes, reportOutages } from './recipe-session';
 
 const RETRY_MS = 1_000;

@@ -1,6 +1,5 @@
 import type { Stat } from '@grove/client';
-import { table } from './table';
-import type { Table } from './table';
+import { table, type Table } from './table';
 
 export { table };
 

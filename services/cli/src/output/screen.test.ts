@@ -1,8 +1,7 @@
 import type { Terminal } from './terminal';
 import { Progress } from './progress';
 import { colored } from './piece';
-import { screenOf } from './screen';
-import type { Screen } from './screen';
+import { screenOf, type Screen } from './screen';
 import { table } from './table';
 import { truncateToWidth, textWidth } from './text-width';
 

@@ -1,8 +1,6 @@
 import type { Terminal } from './terminal';
-import { textOf } from './piece';
-import type { Color, Piece } from './piece';
-import { renderTable } from './table';
-import type { Table } from './table';
+import { textOf, type Color, type Piece } from './piece';
+import { renderTable, type Table } from './table';
 import { textWidth } from './text-width';
 import { textOfBytes, escapeControls, escapeControlsInLine } from './escape-controls';
 

@@ -1,8 +1,6 @@
 import { textOf } from './piece';
-import { narrowStatus, wideStatus } from './status-tables';
-import type { StatusRow } from './status-tables';
-import { renderTable } from './table';
-import type { Table } from './table';
+import { narrowStatus, wideStatus, type StatusRow } from './status-tables';
+import { renderTable, type Table } from './table';
 
 const CLUSTER_ID = '0b6f3f0e-6a0c-4a57-9f0b-3a1d5c7e9b21';
 

@@ -1,8 +1,6 @@
 import type { ReplicaStatus } from '@grove/client';
-import { colored, textOf } from './piece';
-import type { Piece } from './piece';
-import { table } from './table';
-import type { Table } from './table';
+import { colored, textOf, type Piece } from './piece';
+import { table, type Table } from './table';
 import { textWidth } from './text-width';
 
 /** The status of a replica, its address, and the endpoint that relayed the request, if any. */

@@ -1,5 +1,4 @@
-import { fstatSync } from 'node:fs';
-import type { BigIntStats } from 'node:fs';
+import { fstatSync, type BigIntStats } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { survivesHangup } from './hangup';

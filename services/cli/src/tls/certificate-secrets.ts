@@ -1,7 +1,15 @@
 /** Creates and renews the certificates in the Secrets of a Kubernetes installation. See deploy/DESIGN.md. */
 import { CliError } from '../errors/cli-error';
-import { AUTHORITY_DAYS, DAY_MS, createAuthority, expiryOf, issue, renewAuthority } from './certificates';
-import type { CertificateRequest, KeyPair } from './certificates';
+import {
+  AUTHORITY_DAYS,
+  DAY_MS,
+  createAuthority,
+  expiryOf,
+  issue,
+  renewAuthority,
+  type CertificateRequest,
+  type KeyPair,
+} from './certificates';
 
 type Texts = Readonly<Record<string, string>>;
 

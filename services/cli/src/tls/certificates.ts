@@ -21,8 +21,9 @@ import {
   SubjectKeyIdentifierExtension,
   X509Certificate,
   X509CertificateGenerator,
+  type Extension,
+  type Name,
 } from '@peculiar/x509';
-import type { Extension, Name } from '@peculiar/x509';
 
 /** Every TLS library that Grove's and ZooKeeper's clients use supports this curve. */
 const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;

@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readSecurity } from './security';
-import type { SecurityOptions } from './security';
+import { readSecurity, type SecurityOptions } from './security';
 
 const directory = mkdtempSync(join(tmpdir(), 'grove-security-'));
 let files = 0;

@@ -1,6 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { SettingError, Shipper, StalledError, encrypterFor, messageOf, openStorage } from '@grove/continuous-backup';
-import type { ShippingEvents, ShippingSource } from '@grove/continuous-backup';
+import {
+  SettingError,
+  Shipper,
+  StalledError,
+  encrypterFor,
+  messageOf,
+  openStorage,
+  type ShippingEvents,
+  type ShippingSource,
+} from '@grove/continuous-backup';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';

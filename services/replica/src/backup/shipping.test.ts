@@ -2,8 +2,16 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { BackupReader, Shipper, messageOf, readState, verifyTimeline } from '@grove/continuous-backup';
-import type { Catalog, Moment, PastState } from '@grove/continuous-backup';
+import {
+  BackupReader,
+  Shipper,
+  messageOf,
+  readState,
+  verifyTimeline,
+  type Catalog,
+  type Moment,
+  type PastState,
+} from '@grove/continuous-backup';
 import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
 import type { ObjectBody } from '@grove/continuous-backup/dist/storage/object-storage';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';

@@ -1,6 +1,14 @@
 import type { Caller } from '@grove/engine';
-import { ErrorCode, encodeMessage, decodeMessage, rpcNameOf } from '@grove/wire';
-import type { PeerRelayRequest, PeerRelayResponse, RelayFailure, RelayedMethod } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeMessage,
+  encodeMessage,
+  rpcNameOf,
+  type PeerRelayRequest,
+  type PeerRelayResponse,
+  type RelayFailure,
+  type RelayedMethod,
+} from '@grove/wire';
 import type { UnaryHandler, UnaryReply, UnaryRoute } from '../grpc/unary-method';
 import type { RelayHandler } from '../peers/peer-server';
 

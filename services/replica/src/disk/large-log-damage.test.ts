@@ -6,8 +6,7 @@ import type { Block, ClusterConfig } from '@grove/raft';
 import { blockCodec, endOf, LOG_ORIGIN, LogStore, SnapshotStore, type OpenedLog } from '@grove/storage';
 import type rocksdb from 'rocksdb';
 import { RocksDbStore } from './rocksdb-store';
-import type { Stores } from './stores';
-import { openStores } from './stores';
+import { openStores, type Stores } from './stores';
 import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
 
 /** Number of log blocks (batches of entries) to write. With a small write buffer, this is enough to produce several RocksDB table files. */

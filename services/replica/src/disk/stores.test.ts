@@ -15,8 +15,7 @@ import {
 } from '@grove/storage';
 import type { Block } from '@grove/raft';
 import { JOURNAL_IS_SUPPORTED } from './journal-file';
-import type { Stores } from './stores';
-import { openStores as openStoresOf } from './stores';
+import { openStores as openStoresOf, type Stores } from './stores';
 
 const directory = mkdtempSync(join(tmpdir(), 'grove-stores-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -9,8 +9,8 @@ import {
   grpcStatusOf,
   isFinalCause,
   isTransient,
+  type ErrorCause,
 } from '@grove/wire';
-import type { ErrorCause } from '@grove/wire';
 import type { CallFailure, ErrorVerdict } from './grpc-call';
 
 /**

@@ -1,6 +1,5 @@
 import { fixedLimits, type EngineApi, type EngineOptions, type PartSink } from '@grove/engine';
-import type { ServerInfo } from '@grove/wire';
-import { encodeMessage, decodeMessage, membershipChangeIn } from '@grove/wire';
+import { decodeMessage, encodeMessage, membershipChangeIn, type ServerInfo } from '@grove/wire';
 import { statusReport } from '../process/status-report';
 import { version } from '../version';
 import { initializeHandler } from './initialize-route';

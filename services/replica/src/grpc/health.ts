@@ -1,5 +1,4 @@
-import type { ServingStatus } from '@grove/wire';
-import { GrpcStatus, encodeMessage, decodeMessage } from '@grove/wire';
+import { GrpcStatus, decodeMessage, encodeMessage, type ServingStatus } from '@grove/wire';
 import { methodPath } from './client-protocol';
 import { singleRequest, type Call } from './grpc-call';
 import type { GrpcServer } from './grpc-server';

@@ -1,15 +1,15 @@
 import type { EngineApi } from '@grove/engine';
 import {
-  answerToUnaryResponse,
   ErrorCode,
+  OperationField,
+  answerToUnaryResponse,
   failingPart,
+  pathOfOperation,
   rpcNameOf,
   splitUnary,
   unaryKinds,
-  pathOfOperation,
-  OperationField,
+  type UnaryKind,
 } from '@grove/wire';
-import type { UnaryKind } from '@grove/wire';
 import type { FailureDetails } from './call-failure';
 import type { UnaryRoute, UnaryRoutes } from './unary-method';
 

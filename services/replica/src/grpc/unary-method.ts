@@ -1,7 +1,17 @@
 import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
-import type { MethodName, Encodable, RequestOf, ResponseOf } from '@grove/wire';
-import { ErrorCode, OperationField, operationSpecs, rpcNameOf, encodeMessage, decodeMessage } from '@grove/wire';
+import {
+  ErrorCode,
+  OperationField,
+  decodeMessage,
+  encodeMessage,
+  operationSpecs,
+  rpcNameOf,
+  type Encodable,
+  type MethodName,
+  type RequestOf,
+  type ResponseOf,
+} from '@grove/wire';
 import { callFailure, type FailureDetails } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';

@@ -1,6 +1,5 @@
 import type { EngineApi, WatchSink } from '@grove/engine';
-import type { RequestOf } from '@grove/wire';
-import { ErrorCode, GrpcStatus, WatchEventTypeNumber, decodeMessage } from '@grove/wire';
+import { ErrorCode, GrpcStatus, WatchEventTypeNumber, decodeMessage, type RequestOf } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';

@@ -1,8 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Caller, EngineApi, MembershipCall, MissedEventsPort, PastStatesPort } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { ErrorCode } from '@grove/wire';
-import type { CallOptions, ListChangesRequest, ReadAtRequest, DiffRequest, RestoreRequest, GetHistoryInfoRequest } from '@grove/wire';
+import {
+  ErrorCode,
+  type CallOptions,
+  type DiffRequest,
+  type GetHistoryInfoRequest,
+  type ListChangesRequest,
+  type ReadAtRequest,
+  type RestoreRequest,
+} from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { processMemoryBytes } from '../configuration/process-memory';
 import { listDataCopies } from '../disk/data-copies';

@@ -1,7 +1,6 @@
 import type { QueryView } from '@grove/engine';
 import type { MissedEvents, MissedEventsRequest } from '@grove/history';
-import { flushed } from './query-deps';
-import type { QueryDeps, RecordedHistory } from './query-deps';
+import { flushed, type QueryDeps, type RecordedHistory } from './query-deps';
 
 /** Returns the zxid of the oldest change from which this replica's history is continuous to the present, or Infinity. */
 export function retainedFrom(history: RecordedHistory): number {

@@ -1,5 +1,11 @@
-import { firstMissedZxid } from '@grove/engine';
-import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead, QueryView } from '@grove/engine';
+import {
+  firstMissedZxid,
+  type MissedEventsEnd,
+  type MissedEventsListener,
+  type MissedEventsPort,
+  type MissedEventsRead,
+  type QueryView,
+} from '@grove/engine';
 import { HistoryError, type MissedEvents, type MissedEventsRequest } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
 import { localEvents, retainedFrom } from './local-events';

@@ -1,9 +1,7 @@
 import type { PastStatesPort, PastZnodes, QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { ErrorCode, decodeMessage } from '@grove/wire';
-import type { PastZnode, ReadAtRequest } from '@grove/wire';
-import { flushed } from './query-deps';
-import type { QueryDeps } from './query-deps';
+import { ErrorCode, decodeMessage, type PastZnode, type ReadAtRequest } from '@grove/wire';
+import { flushed, type QueryDeps } from './query-deps';
 
 /** The replica collects a result in its own memory, so it gives up on one that is larger than this and has more than one part. */
 const RESULT_BYTES_MAX = 16 * 1024 * 1024;

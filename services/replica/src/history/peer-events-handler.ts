@@ -1,7 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ChangePosition, EngineApi } from '@grove/engine';
-import { decodeCursor, encodeCursor, encodeMessage, decodeMessage } from '@grove/wire';
-import type { ReadMissedEventsRequest, ReadMissedEventsResponse } from '@grove/wire';
+import {
+  decodeCursor,
+  decodeMessage,
+  encodeCursor,
+  encodeMessage,
+  type ReadMissedEventsRequest,
+  type ReadMissedEventsResponse,
+} from '@grove/wire';
 import type { RelayHandler } from '../peers/peer-server';
 import { localEvents, retainedFrom } from './local-events';
 import { READ_TIMEOUT_MS } from './peer-events';

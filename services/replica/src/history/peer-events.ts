@@ -1,7 +1,17 @@
 import { firstMissedZxid, type QueryView } from '@grove/engine';
 import { HistoryError, type MissedEvents, type MissedEventsRequest } from '@grove/history';
-import { ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor, encodeMessage, decodeMessage } from '@grove/wire';
-import type { ReadMissedEventsRequest, ReadMissedEventsResponse, RelayFailure, Encodable } from '@grove/wire';
+import {
+  END_OF_ZXID,
+  ErrorCode,
+  decodeCursor,
+  decodeMessage,
+  encodeCursor,
+  encodeMessage,
+  type Encodable,
+  type ReadMissedEventsRequest,
+  type ReadMissedEventsResponse,
+  type RelayFailure,
+} from '@grove/wire';
 
 const PROBE_TIMEOUT_MS = 1_500;
 /** A peer's answer to a probe is reused for this long, so that many watches that resume at once share one probe. */

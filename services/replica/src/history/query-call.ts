@@ -3,8 +3,7 @@ import { identityName, type HistoryAccess, type PartSink, type SessionResult } f
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
 import { reportFault } from '../process/fault-scope';
-import { flushed } from './query-deps';
-import type { QueryDeps } from './query-deps';
+import { flushed, type QueryDeps } from './query-deps';
 import type { Query } from './query-protocol';
 
 /** A query pauses while its client has this many unread bytes. */

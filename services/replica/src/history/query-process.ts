@@ -5,8 +5,16 @@ import type { Logger } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
 import { SupervisedChild } from '../process/supervised-child';
 import { heapMegabytesMax, outOfMemory } from './query-memory';
-import { HEARTBEAT_MS, QUERY_ARGUMENT } from './query-protocol';
-import type { PartOf, Query, QueryCommand, QueryEvent, QueryFailure, QuerySettings } from './query-protocol';
+import {
+  HEARTBEAT_MS,
+  QUERY_ARGUMENT,
+  type PartOf,
+  type Query,
+  type QueryCommand,
+  type QueryEvent,
+  type QueryFailure,
+  type QuerySettings,
+} from './query-protocol';
 
 /** The process is stopped after this long without a query. Starting it again takes a fraction of a second. */
 const IDLE_MS = 60_000;

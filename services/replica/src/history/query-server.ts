@@ -1,5 +1,4 @@
-import { HistoryError } from '@grove/history';
-import type { QueryContext } from '@grove/history';
+import { HistoryError, type QueryContext } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
 import { measuredBytesMax, outOfMemory } from './query-memory';
 import type { PartOf, Query, QueryCommand, QueryEvent, QueryFailure } from './query-protocol';

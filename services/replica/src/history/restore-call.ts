@@ -1,11 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EngineApi, HistoryAccess, MembershipCall } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
-import type { Answer, Diff, Limits, Request } from '@grove/subtree';
+import { Cluster, SubtreeError, restoreHistory, type Answer, type Diff, type Limits, type Request } from '@grove/subtree';
 import { PastAccess } from '@grove/tree';
-import { ErrorCode, decodeUnaryAnswer, encodeOperation, encodeMessage, decodeMessage } from '@grove/wire';
-import type { ListChangesResponse, RestoreRequest } from '@grove/wire';
+import {
+  ErrorCode,
+  decodeMessage,
+  decodeUnaryAnswer,
+  encodeMessage,
+  encodeOperation,
+  type ListChangesResponse,
+  type RestoreRequest,
+} from '@grove/wire';
 import { mayHideUnder } from './hidden-paths';
 import type { RunQuery } from './query-call';
 import { findSplitMove } from './split-move';

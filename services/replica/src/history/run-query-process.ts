@@ -1,13 +1,11 @@
 import { getHeapStatistics } from 'node:v8';
-import { historyQueries, openChangeSource } from '@grove/history';
-import type { HistoryQueries, QueryContext } from '@grove/history';
+import { historyQueries, openChangeSource, type HistoryQueries, type QueryContext } from '@grove/history';
 import { encodeMessage } from '@grove/wire';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import { openBlockSource } from './block-source';
 import { interruptible } from './interruptible-source';
 import { lowerOwnPriority } from './query-priority';
-import { HEARTBEAT_MS } from './query-protocol';
-import type { PartOf, Query, QueryCommand, QueryEvent, QuerySettings } from './query-protocol';
+import { HEARTBEAT_MS, type PartOf, type Query, type QueryCommand, type QueryEvent, type QuerySettings } from './query-protocol';
 import { QueryServer } from './query-server';
 import { TimeSlices } from './time-slices';
 

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Cluster } from '@grove/subtree';
-import { isWithin } from '@grove/wire';
-import type { ListChangesResponse, RestoreRequest, RestoreResponse } from '@grove/wire';
+import { isWithin, type ListChangesResponse, type RestoreRequest, type RestoreResponse } from '@grove/wire';
 
 /** The znodes with the same data that one write deleted outside the restored subtree, and stored inside it. */
 interface Move {

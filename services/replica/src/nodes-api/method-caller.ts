@@ -1,5 +1,15 @@
-import { decodeUnaryResponse, decodeWatchResponse, encodeUnaryRequest, GrpcStatus, encodeMessage } from '@grove/wire';
-import type { CallOptions, Operation, ResultOf, UnaryKind, WatchRequest } from '@grove/wire';
+import {
+  GrpcStatus,
+  decodeUnaryResponse,
+  decodeWatchResponse,
+  encodeMessage,
+  encodeUnaryRequest,
+  type CallOptions,
+  type Operation,
+  type ResultOf,
+  type UnaryKind,
+  type WatchRequest,
+} from '@grove/wire';
 import { asBuffer } from '../connections/as-buffer';
 import { clientServices, methodPath } from '../grpc/client-protocol';
 import type { CallHandler } from '../grpc/grpc-call';

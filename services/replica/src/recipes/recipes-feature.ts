@@ -1,7 +1,6 @@
 import { RecipeService, holdRequestOf, type CallerAuth, type Result } from '@grove/recipe-service';
 import type { Metrics } from '@grove/telemetry';
-import type { RecipeMethod, MethodName, RequestOf } from '@grove/wire';
-import { ErrorCode, recipeMethods, encodeMessage, decodeMessage } from '@grove/wire';
+import { ErrorCode, decodeMessage, encodeMessage, recipeMethods, type MethodName, type RecipeMethod, type RequestOf } from '@grove/wire';
 import { callFailure, type FailureDetails } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';

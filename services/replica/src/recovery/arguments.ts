@@ -1,7 +1,5 @@
-import { parseMoment } from '@grove/continuous-backup/dist/reading/moment';
-import type { Moment } from '@grove/continuous-backup/dist/reading/moment';
-import { SettingError, parseLocation } from '@grove/continuous-backup/dist/storage/location';
-import type { Location } from '@grove/continuous-backup/dist/storage/location';
+import { parseMoment, type Moment } from '@grove/continuous-backup/dist/reading/moment';
+import { SettingError, parseLocation, type Location } from '@grove/continuous-backup/dist/storage/location';
 
 /** The parsed arguments of `grove-replica recover`. */
 export interface RecoveryArguments {

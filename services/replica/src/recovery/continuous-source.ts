@@ -1,8 +1,7 @@
 import { createRequire } from 'node:module';
 import type { Moment } from '@grove/continuous-backup';
 import { pointText } from '@grove/continuous-backup/dist/reading/moment';
-import { s3Options } from '@grove/continuous-backup/dist/storage/location';
-import type { Location } from '@grove/continuous-backup/dist/storage/location';
+import { s3Options, type Location } from '@grove/continuous-backup/dist/storage/location';
 import type { RescuedState } from '@grove/engine';
 import { lineageOf } from '@grove/wire';
 import type * as BackupProgram from '../backup-program';

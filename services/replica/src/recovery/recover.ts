@@ -3,8 +3,17 @@ import { resolve } from 'node:path';
 import { whyEmpty, openBackup, whyOutdated } from '@grove/backup';
 import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
-import { beginRecoveredCluster, readDataDir, savedStateLoader, stateMarksOf } from '@grove/engine';
-import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, StateMarks } from '@grove/engine';
+import {
+  beginRecoveredCluster,
+  readDataDir,
+  savedStateLoader,
+  stateMarksOf,
+  type EnginePorts,
+  type PeerTransport,
+  type RescuedDataDir,
+  type RescuedState,
+  type StateMarks,
+} from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import { lineageOf } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';

@@ -19,8 +19,7 @@ import type {
   WatchCall,
   WatchSink,
 } from '@grove/engine';
-import { ErrorCode } from '@grove/wire';
-import type { ImportBatch, ImportPhase, Membership, MembershipChange } from '@grove/wire';
+import { ErrorCode, type ImportBatch, type ImportPhase, type Membership, type MembershipChange } from '@grove/wire';
 
 export interface PeerMessage {
   readonly incarnation: string;

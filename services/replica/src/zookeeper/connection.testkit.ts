@@ -1,6 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { OperationField, SessionResponseBuilder, encodeAnswer, visitSessionRequest } from '@grove/wire';
-import type { OperationResult, Stat } from '@grove/wire';
+import { OperationField, SessionResponseBuilder, encodeAnswer, visitSessionRequest, type OperationResult, type Stat } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import { readConfiguration, type Configuration } from '../configuration/configuration';
 import { FakeEngine, type FakeStream } from '../testing/fake-engine.testkit';

@@ -1,7 +1,13 @@
-import type { SessionStarted } from '@grove/wire';
-import { ErrorCode, SessionRequestBuilder, closeOperation } from '@grove/wire';
-import { JuteReader, PASSWORD_BYTES, isDerivedPassword, readConnectRequest, writeConnectResponse } from '@grove/zookeeper-wire';
-import type { ConnectRequest, PacketStream } from '@grove/zookeeper-wire';
+import { ErrorCode, SessionRequestBuilder, closeOperation, type SessionStarted } from '@grove/wire';
+import {
+  JuteReader,
+  PASSWORD_BYTES,
+  isDerivedPassword,
+  readConnectRequest,
+  writeConnectResponse,
+  type ConnectRequest,
+  type PacketStream,
+} from '@grove/zookeeper-wire';
 import { inActiveScope } from '../process/fault-scope';
 import { logClampedTimeout } from '../process/misdirected-clients';
 import type { ZooKeeperConnection } from './connection';

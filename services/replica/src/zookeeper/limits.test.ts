@@ -1,5 +1,4 @@
-import { ErrorCode } from '@grove/wire';
-import type { OperationResult } from '@grove/wire';
+import { ErrorCode, type OperationResult } from '@grove/wire';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { STAT, answer, engine, connectWithSession, logged, serve, serveEachTest, server } from './connection.testkit';
 

@@ -1,7 +1,5 @@
-import { SessionResponseBuilder, encodeAnswer, ErrorCode } from '@grove/wire';
-import type { OperationResult, Stat } from '@grove/wire';
-import { JuteReader, JuteWriter, OpCode, readEvent, readReplyHeader, readResult } from '@grove/zookeeper-wire';
-import type { ZooKeeperResult } from '@grove/zookeeper-wire';
+import { ErrorCode, SessionResponseBuilder, encodeAnswer, type OperationResult, type Stat } from '@grove/wire';
+import { JuteReader, JuteWriter, OpCode, readEvent, readReplyHeader, readResult, type ZooKeeperResult } from '@grove/zookeeper-wire';
 import { ReplyTranslation, type FrameListener } from './reply-translation';
 import { CONFIG_NOTE } from './request-translation';
 

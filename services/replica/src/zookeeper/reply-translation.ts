@@ -1,7 +1,5 @@
-import type { SessionStarted } from '@grove/wire';
-import { ByteReader, ErrorCode, AnswerView, ItemView, ItemField, WatchEventView, codecs } from '@grove/wire';
-import { OpCode, SYNC_CONNECTED, Xid, writeBareReply, writeReplyHeader, zooKeeperErrorOf } from '@grove/zookeeper-wire';
-import type { JuteWriter } from '@grove/zookeeper-wire';
+import { AnswerView, ByteReader, ErrorCode, ItemField, ItemView, WatchEventView, codecs, type SessionStarted } from '@grove/wire';
+import { OpCode, SYNC_CONNECTED, Xid, writeBareReply, writeReplyHeader, zooKeeperErrorOf, type JuteWriter } from '@grove/zookeeper-wire';
 import { ResultTranslation } from './result-translation';
 
 /** The protobuf key of `SessionResponse.items`. */

@@ -1,7 +1,14 @@
-import type { SessionStarted } from '@grove/wire';
-import { ErrorCode } from '@grove/wire';
-import { OpCode, REPLY_HEADER_BYTES, STAT_BYTES, Xid, writeBareReply, writeReplyHeader, zooKeeperErrorOf } from '@grove/zookeeper-wire';
-import type { JuteWriter } from '@grove/zookeeper-wire';
+import { ErrorCode, type SessionStarted } from '@grove/wire';
+import {
+  OpCode,
+  REPLY_HEADER_BYTES,
+  STAT_BYTES,
+  Xid,
+  writeBareReply,
+  writeReplyHeader,
+  zooKeeperErrorOf,
+  type JuteWriter,
+} from '@grove/zookeeper-wire';
 import type { ZooKeeperConnection } from './connection';
 import { UNDO } from './lock-guard';
 import { ReplySource } from './pending-replies';

@@ -1,7 +1,5 @@
-import { ByteWriter, ErrorCode, decodeOperation, visitSessionRequest } from '@grove/wire';
-import type { Operation } from '@grove/wire';
-import { CreateFlag, JuteWriter, writeRequest } from '@grove/zookeeper-wire';
-import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
+import { ByteWriter, ErrorCode, decodeOperation, visitSessionRequest, type Operation } from '@grove/wire';
+import { CreateFlag, JuteWriter, writeRequest, type ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { CONFIG_NOTE, RequestTranslation } from './request-translation';
 
 const OPEN = [{ rights: 31, scheme: 'world', id: 'anyone' }];

@@ -1,5 +1,4 @@
-import { ErrorCode, OperationField, NodeKindNumber } from '@grove/wire';
-import type { ByteWriter } from '@grove/wire';
+import { ErrorCode, NodeKindNumber, OperationField, type ByteWriter } from '@grove/wire';
 import {
   AclView,
   AddWatchMode,
@@ -12,8 +11,9 @@ import {
   readMultiHeader,
   readOperation,
   readRequestHeader,
+  type ByteRange,
+  type MultiHeader,
 } from '@grove/zookeeper-wire';
-import type { ByteRange, MultiHeader } from '@grove/zookeeper-wire';
 import type { Reconfig } from './reconfig';
 
 /** Field numbers of the grove.v1 messages encoded here. */

@@ -7,10 +7,19 @@ import {
   ResultView,
   StatView,
   decodeMessage,
+  type AnswerView,
+  type Identity,
 } from '@grove/wire';
-import type { AnswerView, Identity } from '@grove/wire';
-import { OpCode, writeMultiEnd, writeMultiError, writeMultiHeader, writeStat, zooKeeperErrorOf } from '@grove/zookeeper-wire';
-import type { JuteWriter, ZooKeeperStat } from '@grove/zookeeper-wire';
+import {
+  OpCode,
+  writeMultiEnd,
+  writeMultiError,
+  writeMultiHeader,
+  writeStat,
+  zooKeeperErrorOf,
+  type JuteWriter,
+  type ZooKeeperStat,
+} from '@grove/zookeeper-wire';
 import { CONFIG_NOTE, CONFIG_PART } from './request-translation';
 
 const NOTHING = new Uint8Array(0);

@@ -1,5 +1,4 @@
-import { zooKeeperReasons } from '@grove/telemetry';
-import type { ConnectionRefusal, CountRefusal } from '@grove/telemetry';
+import { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from '@grove/telemetry';
 import { opCodeName } from '@grove/zookeeper-wire';
 
 /** Summary statistics of request latencies, in milliseconds. */

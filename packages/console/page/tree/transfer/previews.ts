@@ -1,5 +1,16 @@
-import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSource, requireNoProblem } from '@grove/subtree';
-import type { Cluster, Source, Step, Znode } from '@grove/subtree';
+import {
+  Planner,
+  Transfer,
+  checkDeletable,
+  missingAncestors,
+  planAll,
+  readSource,
+  requireNoProblem,
+  type Cluster,
+  type Source,
+  type Step,
+  type Znode,
+} from '@grove/subtree';
 import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { callInOrder } from '../in-order';
 import { MAY_BE_INCOMPLETE, checkDenials, mayHideZnodes } from '../policy-restriction';

@@ -1,10 +1,8 @@
 import type { ImportedZnode } from '@grove/wire';
-import { configZnode, releaseOf } from '../../writing/config-znode';
-import type { Release } from '../../writing/config-znode';
+import { configZnode, releaseOf, type Release } from '../../writing/config-znode';
 import type { Context } from '../context';
 import { valueOf } from '../config/zoo-config';
-import { loadState } from '../source/source';
-import type { Source } from '../source/source';
+import { loadState, type Source } from '../source/source';
 import type { ExportedState } from './exported-state';
 
 /** ZooKeeper reads jute.maxbuffer only from its JVM options, which a stopped server does not show. */

@@ -7,8 +7,7 @@ import type { Assessment } from '../check/assessment';
 import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { StopEvidence } from '../run/stop-evidence';
 import { foreignFence, listFences, whyUnwritable } from '../source/fences';
-import { listAll, loadState } from '../source/source';
-import type { Source } from '../source/source';
+import { listAll, loadState, type Source } from '../source/source';
 import { hexZxid } from '../wording';
 
 /** The ZooKeeper servers that get the cluster's state. */

@@ -1,13 +1,11 @@
 import type { ZooKeeperState } from '../../zookeeper-state';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
-import { portAccessOf } from '../client-port/port-access';
-import type { PortAccess } from '../client-port/port-access';
+import { portAccessOf, type PortAccess } from '../client-port/port-access';
 import { compareThroughPort, describePortComparison } from '../client-port/port-comparison';
 import { PortUnusable } from '../client-port/port-session';
 import type { RunReport } from '../run/run-report';
-import { Selection } from '../source/selection';
-import type { Content } from '../source/selection';
+import { Selection, type Content } from '../source/selection';
 import type { BackOptions } from './back-options';
 import type { Destination } from './destination';
 import type { HandedOver } from './handover';

@@ -1,7 +1,6 @@
 import { isWildcard, memberAddresses } from '../config/member-address';
 import type { JaasSection } from '../source/jaas-file';
-import { assessPorts } from './assess-ports';
-import type { ServerLocation } from './assess-ports';
+import { assessPorts, type ServerLocation } from './assess-ports';
 import { assessAcls, assessSasl } from './assess-security';
 import type { Assessment } from './assessment';
 import type { DataSurvey } from './data-survey';

@@ -3,8 +3,7 @@ import { IMPORT_SOURCE_ZXID_MAX } from '@grove/wire';
 import type { ZooKeeperState } from '../../zookeeper-state';
 import { megabytes } from '../wording';
 import type { Assessment } from './assessment';
-import { Tally } from './data-survey';
-import type { DataSurvey } from './data-survey';
+import { Tally, type DataSurvey } from './data-survey';
 import { GroveLimit, processBytesFor } from './grove-limits';
 import { whyVotersOmitted } from './omitted-voters';
 

@@ -1,5 +1,4 @@
-import { clientPortsOf } from '../config/client-ports';
-import type { ClientPorts } from '../config/client-ports';
+import { clientPortsOf, type ClientPorts } from '../config/client-ports';
 import { formatAddress, isLoopback, isWildcard } from '../config/member-address';
 import type { Assessment } from './assessment';
 import type { ServerSettings } from './server-settings';

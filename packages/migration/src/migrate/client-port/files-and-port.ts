@@ -2,10 +2,8 @@ import type { ZooKeeperState } from '../../zookeeper-state';
 import type { Context } from '../context';
 import { Selection } from '../source/selection';
 import type { Source } from '../source/source';
-import { portAccessOf } from './port-access';
-import type { PortOptions } from './port-access';
-import { compareThroughPort } from './port-comparison';
-import type { PortComparison } from './port-comparison';
+import { portAccessOf, type PortOptions } from './port-access';
+import { compareThroughPort, type PortComparison } from './port-comparison';
 import { PortUnusable } from './port-session';
 
 /**

@@ -2,8 +2,7 @@ import type { ZooKeeperState } from '../../zookeeper-state';
 import type { Context } from '../context';
 import type { ZooKeeperSecurity } from '../../zookeeper-client/access';
 import { clientPortsOf } from '../config/client-ports';
-import { isWildcard, memberAddresses } from '../config/member-address';
-import type { Address } from '../config/member-address';
+import { isWildcard, memberAddresses, type Address } from '../config/member-address';
 import { valueOf } from '../config/zoo-config';
 import type { Source } from '../source/source';
 

@@ -3,8 +3,7 @@ import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
 import type { Content } from '../source/selection';
 import type { Source } from '../source/source';
-import { portAccessOf } from './port-access';
-import type { PortAccess, PortOptions } from './port-access';
+import { portAccessOf, type PortAccess, type PortOptions } from './port-access';
 import { compareThroughPort, describePortComparison } from './port-comparison';
 import { PortUnusable, withPortSession } from './port-session';
 

@@ -1,12 +1,10 @@
-import { isMasked } from '@grove/wire';
-import type { Acl, ImportedZnode } from '@grove/wire';
+import { isMasked, type Acl, type ImportedZnode } from '@grove/wire';
 import type { ZooKeeperAcl, ZooKeeperStat } from '@grove/zookeeper-wire';
 import type { Terminal } from '../context';
 import type { Content } from '../source/selection';
 import { counted } from '../wording';
 import type { PortAccess } from './port-access';
-import { OtherTree, mayBeDeleted, read, statOf } from './port-reads';
-import type { PortSession } from './port-reads';
+import { OtherTree, mayBeDeleted, read, statOf, type PortSession } from './port-reads';
 import { withPortSession } from './port-session';
 
 /** Each znode takes two requests, which stays well below ZooKeeper's globalOutstandingLimit of 1,000. */

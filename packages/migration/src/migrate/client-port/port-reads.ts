@@ -1,8 +1,7 @@
 import { ErrorCode, errorName } from '@grove/client';
 import { parentOf } from '@grove/wire';
 import type { ZooKeeperRequest, ZooKeeperResult, ZooKeeperStat } from '@grove/zookeeper-wire';
-import { ConnectionLost } from '../../zookeeper-client/connection';
-import type { ZooKeeperConnection } from '../../zookeeper-client/connection';
+import { ConnectionLost, type ZooKeeperConnection } from '../../zookeeper-client/connection';
 
 export type PortSession = Pick<ZooKeeperConnection, 'server' | 'sessionId' | 'request'>;
 

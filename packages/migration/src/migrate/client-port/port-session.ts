@@ -3,13 +3,11 @@ import { errorName } from '@grove/client';
 import { OperatorError } from '../../operator-error';
 import { authenticate } from '../../zookeeper-client/authenticate';
 import { ConnectionLost, ZooKeeperConnection, dial } from '../../zookeeper-client/connection';
-import { formatAddress } from '../config/member-address';
-import type { Address } from '../config/member-address';
+import { formatAddress, type Address } from '../config/member-address';
 import type { Content } from '../source/selection';
 import { hexZxid } from '../wording';
 import type { PortAccess } from './port-access';
-import { OtherTree, mayBeDeleted, statOf, unusable } from './port-reads';
-import type { PortSession } from './port-reads';
+import { OtherTree, mayBeDeleted, statOf, unusable, type PortSession } from './port-reads';
 
 const SYNC_ATTEMPTS = 10;
 const SYNC_PAUSE_MS = 100;

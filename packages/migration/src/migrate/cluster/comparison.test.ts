@@ -1,8 +1,7 @@
 import type { ImportChange, ImportedZnode } from '@grove/wire';
 import type { Content } from '../source/selection';
 import { contentOf, neverAborted, quietTerminal, znodeAt } from '../znodes.testkit';
-import { compare } from './comparison';
-import type { Comparison } from './comparison';
+import { compare, type Comparison } from './comparison';
 import { reconcile } from './reconcile';
 
 const SWITCH = 100;

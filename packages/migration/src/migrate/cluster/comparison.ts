@@ -3,8 +3,7 @@ import type { Terminal } from '../context';
 import { eachZnode } from '../source/each-znode';
 import type { Content } from '../source/selection';
 import { missingFrom } from './reconcile';
-import { differingFields } from './znode-fields';
-import type { ZnodeField } from './znode-fields';
+import { differingFields, type ZnodeField } from './znode-fields';
 
 const EXAMPLES_MAX = 100;
 const DATA_FIELDS: readonly ZnodeField[] = ['data', 'version', 'mzxid', 'mtimeMs'];

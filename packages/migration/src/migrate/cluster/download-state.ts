@@ -1,6 +1,5 @@
 import { ErrorCode, GroveError, saveSnapshot } from '@grove/client';
-import { SnapshotLoader } from '@grove/tree';
-import type { ImportView, Tree } from '@grove/tree';
+import { SnapshotLoader, type ImportView, type Tree } from '@grove/tree';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
 import { megabytes } from '../wording';

@@ -1,5 +1,4 @@
-import { memberAddresses, portOf } from './member-address';
-import type { Address } from './member-address';
+import { memberAddresses, portOf, type Address } from './member-address';
 
 /** The addresses on which a server listens for clients. An empty host means all interfaces. */
 export interface ClientPorts {

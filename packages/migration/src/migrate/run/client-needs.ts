@@ -1,8 +1,7 @@
 import type { ZooKeeperState } from '../../zookeeper-state';
 import { configsOf } from '../check/assess';
 import { assessConfig } from '../check/assess-config';
-import { Assessment } from '../check/assessment';
-import type { Setting } from '../check/assessment';
+import { Assessment, type Setting } from '../check/assessment';
 import type { DataSurvey } from '../check/data-survey';
 import { isWildcard, memberAddresses } from '../config/member-address';
 import type { JaasSection } from '../source/jaas-file';

@@ -15,16 +15,14 @@ import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { Selection } from '../source/selection';
 import type { Source } from '../source/source';
 import { Blockers } from './blockers';
-import { ClientCheck } from './client-check';
-import type { Switched } from './client-check';
+import { ClientCheck, type Switched } from './client-check';
 import { laggingEndpoints, unreachablePorts } from './cluster-checks';
 import { Follower } from './follower';
 import type { RunOptions } from './run-options';
 import type { RunReport } from './run-report';
 import { StopEvidence } from './stop-evidence';
 import type { SwitchFence } from './switch-fence';
-import { awaitStop, finishImport, watchForRestart } from './switch-over';
-import type { SwitchDeps } from './switch-over';
+import { awaitStop, finishImport, watchForRestart, type SwitchDeps } from './switch-over';
 
 const REPLICA_POLL_MS = 100;
 const REPLICA_WAIT_MS = 5_000;

@@ -1,7 +1,6 @@
 import { digestFingerprint, type AccessPolicy } from '@grove/wire';
 import { assessConfig } from '../check/assess-config';
-import { Assessment } from '../check/assessment';
-import type { Finding } from '../check/assessment';
+import { Assessment, type Finding } from '../check/assessment';
 import { DataSurvey } from '../check/data-survey';
 import { ALLOWABLE_TOPICS } from '../topics';
 import type { ServerNeeds } from './client-needs';

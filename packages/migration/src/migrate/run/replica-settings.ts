@@ -1,10 +1,8 @@
 import type { AccessPolicy } from '@grove/wire';
 import type { Finding } from '../check/assessment';
-import { neededValue } from './client-needs';
-import type { ClientNeeds, ServerNeeds } from './client-needs';
+import { neededValue, type ClientNeeds, type ServerNeeds } from './client-needs';
 import { policyFindings } from './policy-findings';
-import { ADDRESS_RULES, SETTING_RULES } from './setting-rules';
-import type { ReportedSettings } from './setting-rules';
+import { ADDRESS_RULES, SETTING_RULES, type ReportedSettings } from './setting-rules';
 
 const PORT_FLAGS = ['zookeeper-port', 'zookeeper-tls-port'] as const;
 

@@ -2,8 +2,7 @@ import { digestFingerprint } from '@grove/wire';
 import type { Finding } from '../check/assessment';
 import { GroveLimit } from '../check/grove-limits';
 import { isLoopback, isWildcard } from '../config/member-address';
-import { neededValue } from './client-needs';
-import type { ServerNeeds } from './client-needs';
+import { neededValue, type ServerNeeds } from './client-needs';
 
 /** ZooKeeper's default for maxClientCnxns. */
 const ZOOKEEPER_ADDRESS_CONNECTIONS = 60;

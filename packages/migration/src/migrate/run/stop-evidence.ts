@@ -1,7 +1,6 @@
 import type { ZooKeeperState } from '../../zookeeper-state';
 import { messageOf } from '../../operator-error';
-import { formatAddress, isWildcard, memberAddresses, portOf } from '../config/member-address';
-import type { Address } from '../config/member-address';
+import { formatAddress, isWildcard, memberAddresses, portOf, type Address } from '../config/member-address';
 import { valueOf } from '../config/zoo-config';
 import type { Source } from '../source/source';
 import type { SourceServer } from '../source/source-server';

@@ -2,8 +2,7 @@ import type { PortState, SourceServer } from '../source/source-server';
 import { neverAborted } from '../znodes.testkit';
 import { RunReport } from './run-report';
 import { StopEvidence } from './stop-evidence';
-import { awaitStop, finishImport, watchForRestart } from './switch-over';
-import type { SwitchDeps } from './switch-over';
+import { awaitStop, finishImport, watchForRestart, type SwitchDeps } from './switch-over';
 
 const OPEN: PortState = { state: 'open' };
 const SILENT: PortState = { state: 'unknown', reason: 'no response' };

@@ -7,14 +7,12 @@ import { ImportRun } from '../cluster/import-run';
 import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { interruptibly } from '../interruption';
 import { claimCluster, returnedZxidAt } from './cluster-checks';
-import { Migration } from './migration';
-import type { MigrationDeps } from './migration';
+import { Migration, type MigrationDeps } from './migration';
 import type { RunOptions } from './run-options';
 import type { RunReport } from './run-report';
 import { SwitchFence } from './switch-fence';
 import { listFences, removeFences } from '../source/fences';
-import { listAll, loadState, withSource } from '../source/source';
-import type { Source } from '../source/source';
+import { listAll, loadState, withSource, type Source } from '../source/source';
 
 /** Checks and imports, and then calls `work`. After a failure, `report` knows which system is authoritative. */
 export async function withImport<T>(

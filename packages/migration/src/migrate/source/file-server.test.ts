@@ -1,11 +1,9 @@
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { GREETING, ReplyDecoder, encodeReply } from './file-protocol';
-import type { Reply } from './file-protocol';
+import { GREETING, ReplyDecoder, encodeReply, type Reply } from './file-protocol';
 import { serveFiles } from './file-server';
 import { findLogWriters } from './log-writers';
 import { probePort } from './probe-port';

@@ -1,6 +1,5 @@
 import { messageOf } from '../../operator-error';
-import { GREETING, READ_BYTES_MAX, encodeReply } from './file-protocol';
-import type { FileRequest, OpenedServer } from './file-protocol';
+import { GREETING, READ_BYTES_MAX, encodeReply, type FileRequest, type OpenedServer } from './file-protocol';
 import { openLocalServer } from './local-server';
 import type { SourceServer } from './source-server';
 

@@ -1,9 +1,7 @@
 import { constants, lstatSync, readFileSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { withoutPasswords } from '../config/zoo-config';
-import type { Properties } from '../config/zoo-config';
-import { parseJaasSection } from './jaas-file';
-import type { JaasSection } from './jaas-file';
+import { withoutPasswords, type Properties } from '../config/zoo-config';
+import { parseJaasSection, type JaasSection } from './jaas-file';
 import type { LogWriter } from './source-server';
 
 const JVM_PROPERTY =

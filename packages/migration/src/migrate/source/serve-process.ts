@@ -1,8 +1,6 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { OperatorError, messageOf } from '../../operator-error';
-import { ReplyDecoder } from './file-protocol';
-import type { FileRequest, Reply } from './file-protocol';
+import { ReplyDecoder, type FileRequest, type Reply } from './file-protocol';
 
 const STDERR_CHARACTERS_KEPT = 500;
 

@@ -1,18 +1,14 @@
 import { ZooKeeperState } from '../../zookeeper-state';
-import { membershipOf } from '../../ensemble/membership';
+import { membershipOf, type Membership } from '../../ensemble/membership';
 import type { LoadProgress } from '../../progress';
-import type { Membership } from '../../ensemble/membership';
 import type { Context, Progress } from '../context';
 import { usageError } from '../../operator-error';
 import { megabytes } from '../wording';
-import { listDirectories } from '../../writing/directory-listing';
-import type { DirectoryListing } from '../../writing/directory-listing';
-import { readZooConfig } from '../config/zoo-config';
-import type { ZooConfig } from '../config/zoo-config';
+import { listDirectories, type DirectoryListing } from '../../writing/directory-listing';
+import { readZooConfig, type ZooConfig } from '../config/zoo-config';
 import { openLocalServer } from './local-server';
 import { openRemoteServer } from './remote-server';
-import { parseServerName } from './server-name';
-import type { ServerName } from './server-name';
+import { parseServerName, type ServerName } from './server-name';
 import type { SourceServer } from './source-server';
 
 /** The options that all subcommands of `grove migrate` use to reach ZooKeeper's files. */

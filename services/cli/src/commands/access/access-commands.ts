@@ -1,6 +1,5 @@
 import { Argument, type Command } from 'commander';
-import type { Handler, ToAction } from '../declaration';
-import { lazily } from '../declaration';
+import { lazily, type Handler, type ToAction } from '../declaration';
 
 const applyPolicy = lazily(async () => (await import('./access-policy.js')).applyPolicy);
 const closeAccess = lazily(async () => (await import('./access-policy.js')).closeAccess);

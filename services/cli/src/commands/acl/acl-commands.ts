@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
-import { addRecursiveOption, parseInteger, lazily, skipHiddenOption } from '../declaration';
-import type { ToAction } from '../declaration';
+import { addRecursiveOption, lazily, parseInteger, skipHiddenOption, type ToAction } from '../declaration';
 import { atOption } from '../history/history-commands';
 
 const getAcl = lazily(async () => (await import('./acl.js')).getAcl);

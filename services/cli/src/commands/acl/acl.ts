@@ -1,11 +1,8 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
-import { withReader } from '../../client/znode-reader';
-import type { AtOption } from '../../client/znode-reader';
+import { withReader, type AtOption } from '../../client/znode-reader';
 import { CliError, hasCode } from '../../errors/cli-error';
 import { json, statTable, table } from '../../output/format';
 import { locksOut } from './lockout';

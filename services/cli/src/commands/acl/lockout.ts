@@ -1,8 +1,6 @@
 import { BlockList, isIP } from 'node:net';
-import { digestIdentity } from '@grove/client';
-import type { Acl } from '@grove/client';
-import { passwordsOf } from '../../client/context';
-import type { Context } from '../../client/context';
+import { digestIdentity, type Acl } from '@grove/client';
+import { passwordsOf, type Context } from '../../client/context';
 
 type Identity = Acl['identity'];
 

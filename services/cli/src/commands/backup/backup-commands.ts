@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { durationIn } from '../../input/duration';
-import { ignoreDenialsOption, addRecursiveOption, parsePositiveInteger, lazily } from '../declaration';
-import type { ToAction } from '../declaration';
+import { addRecursiveOption, ignoreDenialsOption, lazily, parsePositiveInteger, type ToAction } from '../declaration';
 
 const drillBackup = lazily(async () => (await import('./backup-drill.js')).drillBackup);
 const inspectBackup = lazily(async () => (await import('./backup-inspect.js')).inspectBackup);

@@ -2,8 +2,7 @@ import type { BackupHeader, SavedState, StateSizes, SubtreeSize } from '@grove/b
 import { isReserved } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import { formatAcl } from '../../input/acl-text';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, type Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, jsonData, megabytes, statTable, table } from '../../output/format';
 import type { SourceOptions } from './continuous-source';

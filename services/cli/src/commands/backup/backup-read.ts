@@ -1,11 +1,17 @@
 import { existsSync } from 'node:fs';
 import type { Catalog, Period, Point } from '@grove/continuous-backup';
 import { incompleteBackup, openBackupStream, printSummary } from './backup-stream';
-import { continuousPackage, isContinuous, progressLine, readMoment, withReader } from './continuous-source';
-import type { SavedMoment, SourceOptions } from './continuous-source';
+import {
+  continuousPackage,
+  isContinuous,
+  progressLine,
+  readMoment,
+  withReader,
+  type SavedMoment,
+  type SourceOptions,
+} from './continuous-source';
 import { loadIntact } from './load-backup';
-import { interruptSignal, unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { interruptSignal, unlessInterrupted, type Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { plural } from '../../output/plural';

@@ -11,14 +11,15 @@ import {
   relativePath,
   requireNoProblem,
   writeRestored,
+  type Result,
+  type Step,
+  type Znode,
 } from '@grove/subtree';
-import type { Result, Step, Znode } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { SourceOptions } from './continuous-source';
 import { loadBackup } from './load-backup';
 import { skipLostNumbers } from './sequence-skip';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, type Context } from '../../client/context';
 import { checkDenials } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';

@@ -1,5 +1,4 @@
-import { constants, open } from 'node:fs';
-import type { BigIntStats } from 'node:fs';
+import { constants, open, type BigIntStats } from 'node:fs';
 import { open as openFile, stat } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,5 @@
 import type { SavedState } from '@grove/backup';
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { inParallel, isReserved } from '@grove/subtree';
 import { retryThrottled } from '../../client/retry-throttled';
 import { CliError, hasCode } from '../../errors/cli-error';

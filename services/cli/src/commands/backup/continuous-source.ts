@@ -2,8 +2,7 @@ import { statSync } from 'node:fs';
 import type * as ContinuousBackup from '@grove/continuous-backup';
 import type { BackupReader, Catalog, PastState, S3Options } from '@grove/continuous-backup';
 import { cleanSetting } from '@grove/wire';
-import { Interrupted, unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { Interrupted, unlessInterrupted, type Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { isoTime } from '../../output/times';
 

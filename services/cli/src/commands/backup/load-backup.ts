@@ -1,11 +1,9 @@
 import type * as Backup from '@grove/backup';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { megabytes } from '../../output/format';
 import { Progress } from '../../output/progress';
-import { isContinuous, readMoment } from './continuous-source';
-import type { SourceOptions } from './continuous-source';
+import { isContinuous, readMoment, type SourceOptions } from './continuous-source';
 
 /**
  * Imports the backup package on demand. The package includes the state machine, so importing it at startup would slow down other

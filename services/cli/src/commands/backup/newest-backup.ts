@@ -5,8 +5,7 @@ import { clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
 import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
-import { isContinuous, readTimeline, withReader } from './continuous-source';
-import type { SourceOptions } from './continuous-source';
+import { isContinuous, readTimeline, withReader, type SourceOptions } from './continuous-source';
 import { backupPackage, loadBackup } from './load-backup';
 
 export interface NewestBackup {

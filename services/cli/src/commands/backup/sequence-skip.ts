@@ -1,7 +1,5 @@
-import { CREATIONS_MAX, LOST_NUMBERS, skipForAge } from '@grove/backup';
-import type { SavedState } from '@grove/backup';
-import { counterOf } from '@grove/subtree';
-import type { Step } from '@grove/subtree';
+import { CREATIONS_MAX, LOST_NUMBERS, skipForAge, type SavedState } from '@grove/backup';
+import { counterOf, type Step } from '@grove/subtree';
 import { CliError } from '../../errors/cli-error';
 
 /**

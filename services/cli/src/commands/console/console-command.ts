@@ -1,6 +1,5 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { ToAction } from '../declaration';
-import { lazily } from '../declaration';
+import { lazily, type ToAction } from '../declaration';
 
 const serveConsole = lazily(async () => (await import('./console.js')).serveConsole);
 

@@ -1,15 +1,12 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
-import { Planner, SubtreeError, Transfer, deletePart, relativePath } from '@grove/subtree';
-import type { Cluster } from '@grove/subtree';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { Planner, SubtreeError, Transfer, deletePart, relativePath, type Cluster } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { createChroot } from '../../client/missing-chroot';
 import { suggestedCommand } from '../../client/suggested-command';
 import { Progress } from '../../output/progress';
 import { checkPermissions, checkQuotas } from './check-plan';
-import { changedPaths, isChange, loadSteps } from './import-plan';
-import type { ImportPlan } from './import-plan';
+import { changedPaths, isChange, loadSteps, type ImportPlan } from './import-plan';
 import { deleteUnchanged } from './surplus-znodes';
 
 const UNDO_COMMANDS_MAX = 20;

@@ -1,15 +1,11 @@
 /** Finds the permission or quota that would stop an import, for a dry run or before the first of several transactions. */
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
-import { SubtreeError, batchesOf, checkDeletable, deletePart, relativePath } from '@grove/subtree';
-import type { Cluster, Part } from '@grove/subtree';
+import { ErrorCode, type GroveClient } from '@grove/client';
+import { SubtreeError, batchesOf, checkDeletable, deletePart, relativePath, type Cluster, type Part } from '@grove/subtree';
 import { fullPath } from '../../client/chroot';
-import { withWholeTree } from '../../client/context';
-import type { Context } from '../../client/context';
+import { withWholeTree, type Context } from '../../client/context';
 import { retryThrottled } from '../../client/retry-throttled';
 import { hasCode } from '../../errors/cli-error';
-import { isChange } from './import-plan';
-import type { ImportPlan } from './import-plan';
+import { isChange, type ImportPlan } from './import-plan';
 
 const NO_DATA = new Uint8Array(0);
 const PROBE_PATH_CHARACTERS = 64 * 1024;

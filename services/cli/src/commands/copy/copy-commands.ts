@@ -6,10 +6,8 @@ import { usageError } from '../../errors/cli-error';
 import { homeDirectory } from '../../files/home-directory';
 import type { DirectoryImportOptions } from './import';
 import type { MirrorCommandOptions } from './mirror';
-import type { Environment, ToAction } from '../declaration';
-import { addZooKeeperOptions, zooKeeperOptionsOf } from '../zookeeper-options';
-import type { Direction } from '../zookeeper-options';
-import { lazily, skipHiddenOption } from '../declaration';
+import { addZooKeeperOptions, zooKeeperOptionsOf, type Direction } from '../zookeeper-options';
+import { lazily, skipHiddenOption, type Environment, type ToAction } from '../declaration';
 
 const exportDirectory = lazily(async () => (await import('./export.js')).exportDirectory);
 const importDirectory = lazily(async () => (await import('./import.js')).importDirectory);

@@ -1,12 +1,16 @@
-import { ErrorCode, GroveError, connect } from '@grove/client';
-import type { Acl, GroveClient, Identity } from '@grove/client';
-import { SessionLostError, readDeniedError } from '@grove/migration/dist/mirror/side';
-import type { OpenSide, WriteOutcome, MirrorSide, Znode } from '@grove/migration/dist/mirror/side';
+import { ErrorCode, GroveError, connect, type Acl, type GroveClient, type Identity } from '@grove/client';
+import {
+  SessionLostError,
+  readDeniedError,
+  type MirrorSide,
+  type OpenSide,
+  type WriteOutcome,
+  type Znode,
+} from '@grove/migration/dist/mirror/side';
 import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
 import { fullPath, isReservedIn } from '../../client/chroot';
-import { clientOptions, withWholeTree } from '../../client/context';
-import type { Context } from '../../client/context';
+import { clientOptions, withWholeTree, type Context } from '../../client/context';
 import { isRestrictedByPolicy, mayHideZnodes } from '../../client/policy-restriction';
 import { CliError, hasCode } from '../../errors/cli-error';
 import { retryThrottled } from '../../client/retry-throttled';

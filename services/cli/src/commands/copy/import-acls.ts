@@ -1,8 +1,17 @@
-import { ErrorCode, SubtreeError, grants, isOpen, isSameAcl, isTemporaryAcl, planStep } from '@grove/subtree';
-import type { Cluster, Step, Znode } from '@grove/subtree';
+import {
+  ErrorCode,
+  SubtreeError,
+  grants,
+  isOpen,
+  isSameAcl,
+  isTemporaryAcl,
+  planStep,
+  type Cluster,
+  type Step,
+  type Znode,
+} from '@grove/subtree';
 import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
-import { Right, parentOf } from '@grove/wire';
-import type { Acl } from '@grove/wire';
+import { Right, parentOf, type Acl } from '@grove/wire';
 import { isMasked } from '@grove/wire/dist/client/rights';
 import type { Scan } from '../../files/scan-directory';
 import type { Surplus } from './surplus-znodes';

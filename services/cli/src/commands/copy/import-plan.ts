@@ -1,15 +1,22 @@
 /** Compares a scanned directory with the cluster. The dry run prints the resulting plan, and the import applies it. */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { Planner, countersOfNames, missingAncestors, planStep, planningBatches, requireNoProblem } from '@grove/subtree';
-import type { Cluster, Step, Znode } from '@grove/subtree';
+import {
+  Planner,
+  countersOfNames,
+  missingAncestors,
+  planStep,
+  planningBatches,
+  requireNoProblem,
+  type Cluster,
+  type Step,
+  type Znode,
+} from '@grove/subtree';
 import type { Acl, Stat } from '@grove/wire';
 import { CliError } from '../../errors/cli-error';
-import type { Scan, ScannedEntry } from '../../files/scan-directory';
-import { hashOf } from '../../files/scan-directory';
+import { hashOf, type Scan, type ScannedEntry } from '../../files/scan-directory';
 import { ImportAcls } from './import-acls';
-import { valuesOf } from './surplus-znodes';
-import type { Surplus } from './surplus-znodes';
+import { valuesOf, type Surplus } from './surplus-znodes';
 
 /** A plan keeps this much data in memory, or one message if that is more. Further files are read again when they are needed. */
 const RETAINED_BYTES = 64 * 1024 * 1024;

@@ -1,23 +1,18 @@
 import { stat } from 'node:fs/promises';
-import type { Cluster } from '@grove/subtree';
-import { absolutePath } from '@grove/subtree';
+import { absolutePath, type Cluster } from '@grove/subtree';
 import type { Acl } from '@grove/wire';
 import { fullPath, isReservedIn } from '../../client/chroot';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, type Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
-import { scanDirectory } from '../../files/scan-directory';
-import type { Scan, ScannedEntry } from '../../files/scan-directory';
+import { scanDirectory, type Scan, type ScannedEntry } from '../../files/scan-directory';
 import { json } from '../../output/format';
 import { pathList } from '../../output/path-lists';
 import { plural } from '../../output/plural';
-import { applyPlan, rehearsePlan } from './apply-plan';
-import type { Applied } from './apply-plan';
+import { applyPlan, rehearsePlan, type Applied } from './apply-plan';
 import { refuseBulkDeletion } from './bulk-deletion';
-import { planImport, requireExpected } from './import-plan';
-import type { ImportPlan } from './import-plan';
+import { planImport, requireExpected, type ImportPlan } from './import-plan';
 import { printPlan } from './print-plan';
 import { surplusZnodes } from './surplus-znodes';
 

@@ -1,14 +1,11 @@
-import { batchesOf } from '@grove/subtree';
-import type { Cluster } from '@grove/subtree';
+import { batchesOf, type Cluster } from '@grove/subtree';
 import type { Stat } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { jsonData } from '../../output/format';
-import { ZnodeDiffer, diffPieces } from '../history/znode-diff';
-import type { DataSide } from '../history/znode-diff';
-import { isChange, loadSteps } from './import-plan';
-import type { ImportPlan } from './import-plan';
+import { ZnodeDiffer, diffPieces, type DataSide } from '../history/znode-diff';
+import { isChange, loadSteps, type ImportPlan } from './import-plan';
 
 /** The number of old values that are read in parallel. */
 const VALUES_AT_A_TIME = 64;

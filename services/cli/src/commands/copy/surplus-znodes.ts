@@ -1,8 +1,6 @@
 /** Implements `grove import --delete` for a directory. */
-import { ErrorCode, SubtreeError, byDepth, deletePart, walk } from '@grove/subtree';
-import type { Cluster } from '@grove/subtree';
-import { parentOf } from '@grove/wire';
-import type { Stat } from '@grove/wire';
+import { ErrorCode, SubtreeError, byDepth, deletePart, walk, type Cluster } from '@grove/subtree';
+import { parentOf, type Stat } from '@grove/wire';
 import { hashOf } from '../../files/scan-directory';
 import type { Progress } from '../../output/progress';
 

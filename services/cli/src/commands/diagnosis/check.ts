@@ -1,14 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { laggingReplicas, highestCommitIndex, isResponding, isUp, diagnoseCluster, overviewOf, replicaCountText } from '@grove/diagnosis';
-import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import {
+  diagnoseCluster,
+  highestCommitIndex,
+  isResponding,
+  isUp,
+  laggingReplicas,
+  overviewOf,
+  replicaCountText,
+  type ClusterFinding,
+  type ClusterOverview,
+  type ProbedReplica,
+} from '@grove/diagnosis';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
 import { probeAgain, probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { CliError, LOGIN_HINT } from '../../errors/cli-error';
 import { json } from '../../output/format';
-import { colored } from '../../output/piece';
-import type { Piece } from '../../output/piece';
+import { colored, type Piece } from '../../output/piece';
 
 const POLL_INTERVAL_MS = 100;
 /** These findings describe the configuration, which may be deliberate, and not the cluster's health. */

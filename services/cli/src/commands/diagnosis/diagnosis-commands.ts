@@ -1,8 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { ToAction } from '../declaration';
 import { durationIn } from '../../input/duration';
 import { FENCING_WARNING } from '../../output/help-constants';
-import { lazily } from '../declaration';
+import { lazily, type ToAction } from '../declaration';
 
 const check = lazily(async () => (await import('./check.js')).check);
 const leader = lazily(async () => (await import('./leader.js')).leader);

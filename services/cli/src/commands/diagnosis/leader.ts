@@ -1,6 +1,5 @@
 import type { ProbedReplica } from '@grove/diagnosis';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { callProbed } from '../../diagnostics/replica-calls';
 import { CliError } from '../../errors/cli-error';

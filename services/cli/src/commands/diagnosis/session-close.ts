@@ -1,10 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { ErrorCode, readPolicy } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, readPolicy, type GroveClient } from '@grove/client';
 import { withoutChroot } from '../../client/chroot';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
-import { unlessInterrupted, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, withClient, type Context } from '../../client/context';
 import { policyUserOf, sessionsOfUser } from '../../diagnostics/sessions-of-user';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';

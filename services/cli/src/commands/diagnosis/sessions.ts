@@ -1,14 +1,12 @@
 import type { KnownSession, ProbedReplica } from '@grove/diagnosis';
 import { fullPath, pathInChroot } from '../../client/chroot';
-import { checkPath, unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, unlessInterrupted, type Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { replicaLabel } from '../../diagnostics/replica-label';
 import { CliError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
-import { knownSessions } from '../../diagnostics/list-sessions';
-import type { KnownSessions } from '../../diagnostics/list-sessions';
+import { knownSessions, type KnownSessions } from '../../diagnostics/list-sessions';
 import { sessionsOfUser } from '../../diagnostics/sessions-of-user';
 import { requireSuperuser } from './check';
 

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Traffic } from '@grove/client';
 import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate } from '@grove/diagnosis';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { probeFailureOf, probeOptions } from '../../diagnostics/probe';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';

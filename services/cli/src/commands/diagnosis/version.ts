@@ -1,6 +1,5 @@
 import { describeMistakes } from '../../client/connection-error';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { chooseEndpoints } from '../../client/resolve-cluster';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { replicaLabel } from '../../diagnostics/replica-label';

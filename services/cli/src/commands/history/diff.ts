@@ -1,7 +1,5 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient, HistoryMoment, ZnodeDifference } from '@grove/client';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { ErrorCode, GroveError, type GroveClient, type HistoryMoment, type ZnodeDifference } from '@grove/client';
+import { checkPath, type Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';

@@ -1,8 +1,14 @@
-import { InvalidArgumentError, Option } from 'commander';
-import type { Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { parseMoment, parseMomentOrNow } from '../../input/moment';
-import { ignoreDenialsOption, addRecursiveOption, lazily, parseInteger, parsePositiveInteger, skipHiddenOption } from '../declaration';
-import type { ToAction } from '../declaration';
+import {
+  addRecursiveOption,
+  ignoreDenialsOption,
+  lazily,
+  parseInteger,
+  parsePositiveInteger,
+  skipHiddenOption,
+  type ToAction,
+} from '../declaration';
 
 const LOG_LIMIT = 20;
 const LOG_LIMIT_MAX = 2 ** 31 - 1;

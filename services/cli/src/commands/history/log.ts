@@ -1,7 +1,13 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { ChangeList, ChangeType, GroveClient, HistoryMoment, ZnodeChange } from '@grove/client';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import {
+  ErrorCode,
+  GroveError,
+  type ChangeList,
+  type ChangeType,
+  type GroveClient,
+  type HistoryMoment,
+  type ZnodeChange,
+} from '@grove/client';
+import { checkPath, type Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';

@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ErrorCode } from '@grove/client';
-import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, RestoreResult, RestoreStep } from '@grove/client';
+import {
+  ErrorCode,
+  type Acl,
+  type GroveClient,
+  type HistoricalZnode,
+  type HistoryMoment,
+  type RestoreResult,
+  type RestoreStep,
+} from '@grove/client';
 import {
   Planner,
   absolutePath,
@@ -12,8 +19,9 @@ import {
   relativePath,
   stepsOf,
   writeRestored,
+  type Step,
+  type Znode,
 } from '@grove/subtree';
-import type { Step, Znode } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { isReservedIn } from '../../client/chroot';
 import type { Context } from '../../client/context';

@@ -1,10 +1,7 @@
-import { ErrorCode } from '@grove/client';
-import type { GroveClient, HistoryMoment, RestoreOptions, RestoreResult } from '@grove/client';
-import { findEarlierDeletions } from '@grove/diagnosis';
-import type { EarlierDeletions } from '@grove/diagnosis';
+import { ErrorCode, type GroveClient, type HistoryMoment, type RestoreOptions, type RestoreResult } from '@grove/client';
+import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
 import { isReservedIn } from '../../client/chroot';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, type Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { suggestedCommand } from '../../client/suggested-command';
@@ -18,8 +15,7 @@ import { plural } from '../../output/plural';
 import { Progress } from '../../output/progress';
 import { choose, confirm } from './confirm';
 import { changeReaderOf, earlierLines } from './earlier-deletions';
-import { planElsewhere } from './restore-elsewhere';
-import type { RestorePlan } from './restore-elsewhere';
+import { planElsewhere, type RestorePlan } from './restore-elsewhere';
 import { previewLines, resultLines } from './restore-report';
 
 export interface RestoreCommandOptions {

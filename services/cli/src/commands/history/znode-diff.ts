@@ -6,8 +6,7 @@ import { counterOf } from '@grove/subtree';
 import { formatAcl, formatRights } from '../../input/acl-text';
 import { escapeControls, escapeControlsInLine } from '../../output/escape-controls';
 import { jsonData } from '../../output/format';
-import { colored } from '../../output/piece';
-import type { Color, Piece } from '../../output/piece';
+import { colored, type Color, type Piece } from '../../output/piece';
 import { plural } from '../../output/plural';
 
 /** A line diff takes quadratic time in the worst case, so each has a time limit. After `BUDGET_MS` in total, the limit is lower. */

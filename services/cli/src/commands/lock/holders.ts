@@ -1,12 +1,9 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { json, table } from '../../output/format';
 import { HolderClients } from '../../locks/holder-clients';
-import { duration, readQueue, shownName } from '../../locks/lock-queue';
-import type { QueueEntry } from '../../locks/lock-queue';
+import { duration, readQueue, shownName, type QueueEntry } from '../../locks/lock-queue';
 import { colored } from '../../output/piece';
 import type { Table } from '../../output/table';
 

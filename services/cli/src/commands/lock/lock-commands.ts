@@ -1,8 +1,6 @@
-import { Option } from 'commander';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { rawArgumentsOf, requireSeparator } from '../child-command';
-import { parsePositiveInteger, lazily } from '../declaration';
-import type { ToAction } from '../declaration';
+import { lazily, parsePositiveInteger, type ToAction } from '../declaration';
 import { addRegisterCommand } from './register-command';
 import { durationIn } from '../../input/duration';
 

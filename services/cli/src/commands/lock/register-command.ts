@@ -1,9 +1,7 @@
-import { Option } from 'commander';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { durationIn } from '../../input/duration';
 import { requireSeparator } from '../child-command';
-import { lazily } from '../declaration';
-import type { ToAction } from '../declaration';
+import { lazily, type ToAction } from '../declaration';
 
 const DAY_MS = 86_400_000;
 

@@ -1,5 +1,4 @@
-import { checkPath, firstConnectionMs, interruptSignal, unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, firstConnectionMs, interruptSignal, unlessInterrupted, type Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { commandOptions, openRecipes } from '../../locks/recipe-session';
 import { STOP_SIGNALS, runCommand } from '../../locks/run-command';

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
-import { parseInteger, lazily } from '../declaration';
-import type { ToAction } from '../declaration';
+import { lazily, parseInteger, type ToAction } from '../declaration';
 
 const addMembers = lazily(async () => (await import('./member.js')).addMembers);
 const demoteMembers = lazily(async () => (await import('./member.js')).demoteMembers);

@@ -1,5 +1,4 @@
-import { errorName } from '@grove/client';
-import type { ClusterMember, DryRun, Membership } from '@grove/client';
+import { errorName, type ClusterMember, type DryRun, type Membership } from '@grove/client';
 import type { Context } from '../../client/context';
 import { json, table } from '../../output/format';
 import { memberRoleOf } from './member-role';

@@ -1,5 +1,4 @@
-import { changeMembers } from '@grove/client';
-import type { DryRun, Membership, MembershipOptions } from '@grove/client';
+import { changeMembers, type DryRun, type Membership, type MembershipOptions } from '@grove/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '../../client/context';
 import { formatError } from '../../errors/cli-error';

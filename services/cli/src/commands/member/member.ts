@@ -1,6 +1,15 @@
 import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/backup';
-import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
-import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
+import {
+  ErrorCode,
+  GroveError,
+  changeMembers,
+  listMembers,
+  type ClusterMember,
+  type MemberAddress,
+  type Membership,
+  type MembershipChange,
+  type MembershipOptions,
+} from '@grove/client';
 import type { Context } from '../../client/context';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { CliError, usageError } from '../../errors/cli-error';

@@ -1,5 +1,4 @@
-import { returnToZooKeeper } from '@grove/migration';
-import type { BackOptions } from '@grove/migration';
+import { returnToZooKeeper, type BackOptions } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { withReport } from './run-output';

@@ -1,5 +1,4 @@
-import { checkEnsemble, counted, hexZxid } from '@grove/migration';
-import type { Setting, SourceOptions } from '@grove/migration';
+import { checkEnsemble, counted, hexZxid, type Setting, type SourceOptions } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { json, megabytes, table } from '../../output/format';
 import { withMigration } from './migration-context';

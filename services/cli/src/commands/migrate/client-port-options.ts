@@ -3,8 +3,7 @@ import type { PortOptions } from '@grove/migration/dist/migrate/client-port/port
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import type { Environment, Handler } from '../declaration';
-import { addZooKeeperOptions, zooKeeperOptionsOf } from '../zookeeper-options';
-import type { Direction } from '../zookeeper-options';
+import { addZooKeeperOptions, zooKeeperOptionsOf, type Direction } from '../zookeeper-options';
 
 /** Adds the options with which a subcommand of `grove migrate` reaches ZooKeeper's client port. */
 export function addClientPortOptions(command: Command, environment: Environment, direction: Direction = 'from'): Command {

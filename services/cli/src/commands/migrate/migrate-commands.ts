@@ -1,10 +1,8 @@
-import { InvalidArgumentError } from 'commander';
-import type { Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
 import { ALLOWABLE_BACK_TOPICS, ALLOWABLE_TOPICS } from '@grove/migration/dist/migrate/topics';
 import { durationIn } from '../../input/duration';
 import { addClientPortOptions, withClientPort } from './client-port-options';
-import { lazily } from '../declaration';
-import type { Environment, ToAction } from '../declaration';
+import { lazily, type Environment, type ToAction } from '../declaration';
 
 /** Declares `grove migrate` and its subcommands. They are loaded on demand, because they include the state machine. */
 

@@ -1,6 +1,5 @@
 import type { MigrationContext } from '@grove/migration';
-import { withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { withClient, type Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
 import { knownSessions } from '../../diagnostics/list-sessions';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';

@@ -1,8 +1,15 @@
-import { RunReport, Superseded, parseServerNames } from '@grove/migration';
-import type { Authority, Finding, MigrationContext, RunEvent, SourceOptions } from '@grove/migration';
+import {
+  RunReport,
+  Superseded,
+  parseServerNames,
+  type Authority,
+  type Finding,
+  type MigrationContext,
+  type RunEvent,
+  type SourceOptions,
+} from '@grove/migration';
 import { explainFailedCall } from '../../client/connection-error';
-import { Interrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { Interrupted, type Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
 import { CliError, formatError } from '../../errors/cli-error';
 import { colored } from '../../output/piece';

@@ -1,5 +1,4 @@
-import { rehearseMigration, runMigration } from '@grove/migration';
-import type { RehearsalOptions, RunOptions } from '@grove/migration';
+import { rehearseMigration, runMigration, type RehearsalOptions, type RunOptions } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import type { Terminal } from '../../output/terminal';

@@ -1,6 +1,5 @@
 import { serveFiles } from '@grove/migration';
-import { unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { unlessInterrupted, type Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 
 /** Implements `grove migrate serve`. */

@@ -1,5 +1,4 @@
-import { counted, unfenceServers } from '@grove/migration';
-import type { UnfenceOptions } from '@grove/migration';
+import { counted, unfenceServers, type UnfenceOptions } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { json } from '../../output/format';
 import { withMigration } from './migration-context';

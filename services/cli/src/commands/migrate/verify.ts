@@ -1,5 +1,4 @@
-import { counted, describePortComparison, hexZxid, verifyMigration } from '@grove/migration';
-import type { Comparison, VerifyOptions } from '@grove/migration';
+import { counted, describePortComparison, hexZxid, verifyMigration, type Comparison, type VerifyOptions } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { json } from '../../output/format';
 import { withMigration } from './migration-context';

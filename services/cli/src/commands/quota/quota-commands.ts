@@ -1,7 +1,5 @@
-import { InvalidArgumentError } from 'commander';
-import type { Command } from 'commander';
-import { parsePositiveInteger, lazily } from '../declaration';
-import type { ToAction } from '../declaration';
+import { InvalidArgumentError, type Command } from 'commander';
+import { lazily, parsePositiveInteger, type ToAction } from '../declaration';
 
 const listQuotas = lazily(async () => (await import('./quota.js')).listQuotas);
 const removeQuota = lazily(async () => (await import('./quota.js')).removeQuota);

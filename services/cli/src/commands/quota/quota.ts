@@ -1,7 +1,6 @@
 import { ErrorCode, type QuotaUse } from '@grove/client';
 import { KEEP_LIMIT, type Quota } from '@grove/wire';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 

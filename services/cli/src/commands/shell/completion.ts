@@ -1,7 +1,6 @@
 import type { Command, Option } from 'commander';
 import type { Completer } from './completer';
-import { quoted, readLine } from './words';
-import type { Dialect } from './words';
+import { quoted, readLine, type Dialect } from './words';
 import { ZNODE_ARGUMENTS } from './working-directory';
 
 export interface CompletionSources {

@@ -1,6 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import type { WorkingDirectory } from './working-directory';

@@ -1,12 +1,10 @@
-import { Argument, Option } from 'commander';
-import type { Command } from 'commander';
+import { Argument, Option, type Command } from 'commander';
 import type { Context } from '../../client/context';
 import { completionScripts } from './scripts';
 import type { ShellProgram } from './shell';
 import type { WorkingDirectory } from './working-directory';
 import type { Terminal } from '../../output/terminal';
-import type { ToAction } from '../declaration';
-import { lazily } from '../declaration';
+import { lazily, type ToAction } from '../declaration';
 
 const complete = lazily(async () => (await import('./complete.js')).complete);
 const changeDirectory = lazily(async () => (await import('./directory.js')).changeDirectory);

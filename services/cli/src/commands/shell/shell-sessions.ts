@@ -1,6 +1,5 @@
 import type { GroveClient, SessionState } from '@grove/client';
-import { openSession, unlessInterrupted } from '../../client/context';
-import type { Context } from '../../client/context';
+import { openSession, unlessInterrupted, type Context } from '../../client/context';
 import { EarlierWrites } from '../../client/earlier-writes';
 import { CliError } from '../../errors/cli-error';
 

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { clearLine, createInterface, cursorTo } from 'node:readline';
-import type { Interface } from 'node:readline';
+import { clearLine, createInterface, cursorTo, type Interface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { Command } from 'commander';
 import type { Context } from '../../client/context';
@@ -17,8 +16,7 @@ import { HISTORY_MAX, History } from './history';
 import { localFiles } from './local-files';
 import { readScript } from './script-input';
 import { ShellSessions } from './shell-sessions';
-import { readLine } from './words';
-import type { TypedLine } from './words';
+import { readLine, type TypedLine } from './words';
 import { WorkingDirectory } from './working-directory';
 import { ZnodePaths } from './znode-paths';
 

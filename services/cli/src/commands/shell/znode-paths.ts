@@ -1,7 +1,5 @@
-import { connect } from '@grove/client';
-import type { GroveClient } from '@grove/client';
-import { clientOptions } from '../../client/context';
-import type { Context } from '../../client/context';
+import { connect, type GroveClient } from '@grove/client';
+import { clientOptions, type Context } from '../../client/context';
 import { chooseEndpoints } from '../../client/resolve-cluster';
 import type { Completer } from './completer';
 

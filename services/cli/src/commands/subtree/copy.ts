@@ -1,13 +1,21 @@
 import { posix } from 'node:path';
-import { ErrorCode, GroveError } from '@grove/client';
-import type { Acl, GroveClient } from '@grove/client';
-import { Planner, Transfer, copiedStat, missingAncestors, readSource, relativePath, walk } from '@grove/subtree';
-import type { Cluster, Stage, Step } from '@grove/subtree';
+import { ErrorCode, GroveError, type Acl, type GroveClient } from '@grove/client';
+import {
+  Planner,
+  Transfer,
+  copiedStat,
+  missingAncestors,
+  readSource,
+  relativePath,
+  walk,
+  type Cluster,
+  type Stage,
+  type Step,
+} from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import { explainFailedCall } from '../../client/connection-error';
 import { isReservedIn } from '../../client/chroot';
-import { Interrupted, checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
+import { Interrupted, checkPath, type Context } from '../../client/context';
 import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/client';
 import { isLockName } from '@grove/lock-rules';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
 import type { Context } from '../../client/context';

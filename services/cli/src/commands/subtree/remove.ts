@@ -1,8 +1,6 @@
-import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { fullPath, isReservedIn } from '../../client/chroot';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { deleteSubtree } from '../../client/delete-subtree';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { UndoHint } from '../../client/undo-hint';

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { UNDO_HINT_ZNODES_MIN } from '../../output/help-constants';
-import { addRecursiveOption, ignoreDenialsOption, parseInteger, lazily, skipHiddenOption } from '../declaration';
-import type { ToAction } from '../declaration';
+import { addRecursiveOption, ignoreDenialsOption, lazily, parseInteger, skipHiddenOption, type ToAction } from '../declaration';
 
 const copy = lazily(async () => (await import('./copy.js')).copy);
 const move = lazily(async () => (await import('./copy.js')).move);

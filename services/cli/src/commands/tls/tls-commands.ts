@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
-import type { Handler, ToAction } from '../declaration';
-import { lazily, parsePositiveInteger } from '../declaration';
+import { lazily, parsePositiveInteger, type Handler, type ToAction } from '../declaration';
 
 const keepSecrets = lazily(async () => (await import('./keep-secrets.js')).keepSecrets);
 const initTls = lazily(async () => (await import('./tls.js')).initTls);

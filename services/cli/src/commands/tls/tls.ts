@@ -21,8 +21,9 @@ import {
   replicaSettings,
   settingsText,
   writeFiles,
+  type Authorities,
+  type Files,
 } from '../../tls/certificate-directory';
-import type { Authorities, Files } from '../../tls/certificate-directory';
 import { expiryOf } from '../../tls/certificates';
 import { parseClientNames, parseHosts } from '../../tls/names';
 

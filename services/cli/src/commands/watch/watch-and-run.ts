@@ -1,8 +1,7 @@
 import { closeSync, fstatSync, writeSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Cache, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath, firstConnectionMs } from '../../client/context';
-import type { Context } from '../../client/context';
+import { Interrupted, checkPath, firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { ChangeFlag } from '../../locks/change-flag';
 import { openInputFile } from '../../locks/input-file';

@@ -2,8 +2,7 @@ import type { Command } from 'commander';
 import type { WatchCommandOptions } from './watch';
 import type { Context } from '../../client/context';
 import { rawArgumentsOf, requireSeparator } from '../child-command';
-import { addRecursiveOption, parsePositiveInteger } from '../declaration';
-import type { ToAction } from '../declaration';
+import { addRecursiveOption, parsePositiveInteger, type ToAction } from '../declaration';
 
 const watchHelp = `
 With COMMAND, grove prints no events. It runs COMMAND for the current state, and again after changes. Runs never

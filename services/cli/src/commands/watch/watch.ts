@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, watchStream } from '@grove/client';
-import type { WatchStream, WatchEvent } from '@grove/client';
-import { checkPath, longRunningOptions } from '../../client/context';
-import type { Context } from '../../client/context';
+import { ErrorCode, watchStream, type WatchEvent, type WatchStream } from '@grove/client';
+import { checkPath, longRunningOptions, type Context } from '../../client/context';
 import { CliError, formatError, hasCode } from '../../errors/cli-error';
 import { jsonData, megabytes, table } from '../../output/format';
 import { colored, textOf } from '../../output/piece';

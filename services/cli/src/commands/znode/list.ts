@@ -1,8 +1,6 @@
 import type { Stat } from '@grove/client';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
-import { withReader } from '../../client/znode-reader';
-import type { AtOption, ZnodeReader } from '../../client/znode-reader';
+import { checkPath, type Context } from '../../client/context';
+import { withReader, type AtOption, type ZnodeReader } from '../../client/znode-reader';
 import { json, statTable, table } from '../../output/format';
 import type { Piece } from '../../output/piece';
 import { Progress } from '../../output/progress';

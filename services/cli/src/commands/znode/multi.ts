@@ -1,11 +1,9 @@
 import { readFile } from 'node:fs/promises';
-import { MultiError } from '@grove/client';
-import type { MultiPart, MultiPartResult } from '@grove/client';
+import { MultiError, type MultiPart, type MultiPartResult } from '@grove/client';
 import { errorName } from '@grove/wire';
 import { formatAcl, parseAcl } from '../../input/acl-text';
 import { checkIdentities } from '../../input/identity-mistakes';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, jsonData } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';

@@ -1,6 +1,5 @@
 import { ErrorCode } from '@grove/client';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
+import { checkPath, withClient, type Context } from '../../client/context';
 import { json, table } from '../../output/format';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { hasCode } from '../../errors/cli-error';

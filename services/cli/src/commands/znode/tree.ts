@@ -1,12 +1,9 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import { batchesOf } from '@grove/subtree';
-import { checkPath } from '../../client/context';
-import type { Context } from '../../client/context';
-import { childPages } from '../../client/child-pages';
-import type { ListedZnode } from '../../client/child-pages';
-import { withReader } from '../../client/znode-reader';
-import type { AtOption, ZnodeReader } from '../../client/znode-reader';
+import { checkPath, type Context } from '../../client/context';
+import { childPages, type ListedZnode } from '../../client/child-pages';
+import { withReader, type AtOption, type ZnodeReader } from '../../client/znode-reader';
 import { hasCode } from '../../errors/cli-error';
 import { escapeControlsInLine, textOfBytes } from '../../output/escape-controls';
 import { jsonData } from '../../output/format';

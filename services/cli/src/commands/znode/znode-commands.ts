@@ -4,11 +4,10 @@ import type { Context } from '../../client/context';
 import { durationIn } from '../../input/duration';
 import { aclHelp } from '../acl/acl-commands';
 import { rawArgumentsOf } from '../child-command';
-import { addRecursiveOption, parseInteger, parsePositiveInteger, lazily } from '../declaration';
+import { addRecursiveOption, lazily, parseInteger, parsePositiveInteger, type ToAction } from '../declaration';
 import { atOption } from '../history/history-commands';
 import { addSubtreeCommands } from '../subtree/subtree-commands';
 import { addWatchCommand } from '../watch/watch-command';
-import type { ToAction } from '../declaration';
 
 const list = lazily(async () => (await import('./list.js')).list);
 const multi = lazily(async () => (await import('./multi.js')).multi);

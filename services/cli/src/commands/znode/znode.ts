@@ -1,10 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { ErrorCode, GroveError } from '@grove/client';
-import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
-import { checkPath, withClient } from '../../client/context';
-import type { Context } from '../../client/context';
-import { withReader } from '../../client/znode-reader';
-import type { AtOption } from '../../client/znode-reader';
+import { ErrorCode, GroveError, type CreateOptions, type GroveClient, type VersionOption } from '@grove/client';
+import { checkPath, withClient, type Context } from '../../client/context';
+import { withReader, type AtOption } from '../../client/znode-reader';
 import { parseAcl } from '../../input/acl-text';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, jsonData, statTable } from '../../output/format';
