@@ -29,7 +29,7 @@ const unionOf = ({ isTagged, members }) =>
 /** @type {(field: Field) => string} The comment says how an unset field looks in TypeScript, rather than in protobuf. */
 function propertyOf(field) {
   const comment = field.isSparse
-    ? field.comment.replace(/\bEmpty\b/g, 'Absent').replace(/; empty\b/g, '; absent')
+    ? field.comment.replace(/\bEmpty\b/g, 'Absent').replace(/(; |Always )empty\b/g, '$1absent')
     : field.comment.replace(/\bAbsent\b/g, 'Null');
   return `${doc(comment)}readonly ${field.name}${field.isSparse ? '?' : ''}: ${typeOf(field)};`;
 }

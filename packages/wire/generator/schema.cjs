@@ -46,6 +46,9 @@ function describeEnum(definition) {
   return { name: nameOf(definition), typeName: typeNameOf(definition), comment: `${commentOf(definition)}\n${meanings.join('')}`, values };
 }
 
+/** @type {(definition: Enum) => string} */
+const namesOf = (definition) => ` The values are \`${[...new Set(Object.values(describeEnum(definition).values))].join('`, `')}\`.`;
+
 /**
  * @param {import('protobufjs').Field} field
  * @param {{ isOperation: boolean, isResult: boolean, isInput: boolean }} role What the field's message is used for.
@@ -69,7 +72,7 @@ function describeField(field, { isOperation, isResult, isInput }) {
     name: rules.renamed[key] ?? field.name,
     /** The TypeScript name of a message or an enum. */
     target: target === null ? '' : typeNameOf(target),
-    comment: `${isIn(rules.internal) ? '@internal ' : ''}${commentOf(field)}`,
+    comment: `${isIn(rules.internal) ? '@internal ' : ''}${commentOf(field)}${isNamedEnum ? namesOf(target) : ''}`,
     isList: field.repeated,
     isMap: field.map,
     lengthMax: rules.listLengthMax[owner],
