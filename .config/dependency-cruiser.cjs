@@ -131,7 +131,7 @@ module.exports = {
     ),
     {
       name: 'core-imports-no-feature',
-      comment: "The replica's core reaches a feature only through the hooks in seam.ts. See services/replica/DESIGN.md.",
+      comment: "The replica's core reaches a feature only through the hooks in feature-hooks.ts. See services/replica/DESIGN.md.",
       severity: 'error',
       from: replicaCore,
       to: { path: [...replicaFeatures, replicaEntryPoints] },

@@ -58,8 +58,8 @@ exports.layouts = [
       'diagnostics',
       'kubernetes',
     ],
-    // Except for `seam`, these modules locate files relative to their own path, so they must be at the same directory depth as their bundle.
-    shared: ['seam', 'version', 'native-binding', 'proto-files', 'json-thread', 'kerberos-thread', 'backup-program-path'],
+    // Except for `feature-hooks`, these modules locate files relative to their own path, so they must be at the same directory depth as their bundle.
+    shared: ['feature-hooks', 'version', 'native-binding', 'proto-files', 'json-thread', 'kerberos-thread', 'backup-program-path'],
   },
   {
     source: 'packages/migration',

@@ -8,7 +8,3 @@ lint:
 breaking:
   use:
     - WIRE_JSON
-  # Replicas never exchange JSON.
-  ignore_only:
-    FIELD_SAME_NAME: [grove/peer]
-    FIELD_SAME_JSON_NAME: [grove/peer]

@@ -52,7 +52,7 @@ const ORIGIN = deepFreeze({ index: 0, term: 0, chain: 0 });
 export class Replica {
   private raft: Raft;
   private nowMs = 0;
-  private boots = 0;
+  private bootCounter = 0;
   private readsStarted = 0;
   private hardState: HardState = deepFreeze({ term: 0, votedFor: null });
   private disk: Block[] = [];
@@ -119,7 +119,7 @@ export class Replica {
         this.held = [];
         this.syncedToken = 0;
         this.applied = 0;
-        this.boots += 1;
+        this.bootCounter += 1;
         this.raft = this.start(action.committed, action.isDamaged);
         break;
     }
@@ -153,7 +153,7 @@ export class Replica {
     const { id, hardState, disk, initialConfig: config } = this;
     const appendMessageBytesMax = this.bounds.largeBlocks === true ? 1 : raftDefaults.appendMessageBytesMax;
     const options: RaftOptions = Object.freeze({ ...raftDefaults, id, incarnation: `volume-${id}`, appendMessageBytesMax });
-    const random = RANDOM_BY_BOOT[this.boots] ?? Math.random;
+    const random = RANDOM_BY_BOOT[this.bootCounter] ?? Math.random;
     const start = { hardState, snapshot: null, blocks: disk, logStart: ORIGIN, config, damaged, committed, random };
     return new Raft(options, testSealer, start, this.nowMs);
   }

@@ -84,9 +84,9 @@ export function peerMessages(): readonly Uint8Array[] {
       round: 1,
       sessionIds: [1, 2, 3, 2 ** 40],
       valuesWanted: true,
-      commitsUnhurried: true,
+      commitsDelayable: true,
       featureLevel: 2,
-      shortage: 1,
+      pressureFlags: 1,
     }),
     encodeControl({
       type: 'probeReply',

@@ -2,7 +2,7 @@ import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import type { PolicyView } from '@grove/tree';
 import type {
   ErrorCause,
-  Affiliation,
+  ClusterIdentity,
   ImportBatch,
   ImportPhase,
   Lineage,
@@ -383,11 +383,11 @@ export interface EngineApi extends PeerEvents {
    * The data directory's progress counters. Peers use them to detect that the directory was rolled back to an older state. Null until the
    * data directory is opened, and while the log is damaged.
    */
-  readonly volumeAge: DataDirProgress | null;
+  readonly dataDirProgress: DataDirProgress | null;
   /** The cluster that the data directory belongs to, or null until the replica has joined a cluster. */
   readonly lineage: Lineage | null;
   /** Undefined until the replica belongs to a cluster. */
-  readonly affiliation: Affiliation | undefined;
+  readonly clusterIdentity: ClusterIdentity | undefined;
   /** True if the replica has found an existing cluster and is waiting to join it. The replica then does not bootstrap a new cluster. */
   readonly hasFoundCluster: boolean;
   /** The initial members that must still start before this replica bootstraps a new cluster. Empty in every other state. */

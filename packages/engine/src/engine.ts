@@ -4,7 +4,7 @@ import {
   ErrorCode,
   SessionResponseBuilder,
   decodeControl,
-  type Affiliation,
+  type ClusterIdentity,
   type ImportBatch,
   type ImportPhase,
   type Lineage,
@@ -38,7 +38,7 @@ import type {
 } from './api';
 import { SessionConnection } from './connections/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
-import { statusByAffiliation, statusByLineage } from './consensus/lineage';
+import { statusByClusterIdentity, statusByLineage } from './consensus/lineage';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
 import { PeerProcesses } from './consensus/peer-processes';
 import { RollbackDetector } from './consensus/rollback-detector';
@@ -176,18 +176,18 @@ export class Engine implements EngineApi {
     return this.recovered?.incarnation ?? '';
   }
 
-  get volumeAge(): DataDirProgress | null {
+  get dataDirProgress(): DataDirProgress | null {
     const { recovered, context } = this;
     if (recovered === null || (context === null ? recovered.damaged : context.raft.damaged)) return null;
-    const { boots, log } = recovered;
-    return { starts: boots, term: log.hardState.term, lastIndex: log.logEnd.index };
+    const { bootCounter, log } = recovered;
+    return { starts: bootCounter, term: log.hardState.term, lastIndex: log.logEnd.index };
   }
 
   get lineage(): Lineage | null {
     return this.context === null && this.gate === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
-  get affiliation(): Affiliation | undefined {
+  get clusterIdentity(): ClusterIdentity | undefined {
     const { context } = this;
     if (context === null) return undefined;
     const members = [...context.startup.config.members, ...context.raft.config.members];
@@ -209,9 +209,9 @@ export class Engine implements EngineApi {
 
   /** Drops all further messages of a process that belongs to another cluster, and returns its status. Returns null for other processes. */
   private rejectIfForeign(dialer: PeerIdentity): PeerStatus | null {
-    const status = statusByLineage(this.lineage, this.clusterId, dialer) ?? statusByAffiliation(this.affiliation, dialer);
+    const status = statusByLineage(this.lineage, this.clusterId, dialer) ?? statusByClusterIdentity(this.clusterIdentity, dialer);
     if (status !== null) this.foreignIncarnations.add(dialer.incarnation);
-    else if (dialer.affiliation !== undefined) this.foreignIncarnations.delete(dialer.incarnation);
+    else if (dialer.clusterIdentity !== undefined) this.foreignIncarnations.delete(dialer.incarnation);
     return status;
   }
 

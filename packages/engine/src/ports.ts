@@ -1,4 +1,4 @@
-import type { Affiliation, Lineage, PastZnode, ReadAtRequest } from '@grove/wire';
+import type { ClusterIdentity, Lineage, PastZnode, ReadAtRequest } from '@grove/wire';
 import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor, ChangeColumns } from '@grove/tree';
@@ -49,14 +49,14 @@ export interface PeerIdentity {
   /** A random ID chosen when the process starts. */
   readonly process: string;
   /** Progress counters of the data directory, or null if they are unknown or the log is damaged. */
-  readonly volumeAge: DataDirProgress | null;
+  readonly dataDirProgress: DataDirProgress | null;
   /**
    * The cluster that the data directory belongs to. Null if the directory has not joined a cluster yet. Undefined if its cluster was never
    * recovered or restored.
    */
   readonly lineage?: Lineage | null;
   /** Undefined if the directory has not joined a cluster yet. */
-  readonly affiliation?: Affiliation | undefined;
+  readonly clusterIdentity?: ClusterIdentity | undefined;
   /** The lowest feature level at which the process serves. Undefined for 0.5.0 and earlier. */
   readonly featureLevelMin?: number | undefined;
 }

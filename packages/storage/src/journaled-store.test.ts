@@ -342,11 +342,11 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
 
 test('S23 if a version without a journal has since written to the store, old journal records are reported as lost and not replayed', () => {
   const opened = withActiveJournal();
-  const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
-  write(opened, [boots(7), put(1)]);
+  const bootCounter = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.bootCounter, value: encodeCounter(value) });
+  write(opened, [bootCounter(7), put(1)]);
   write(opened, [put(2)]);
   crash(opened, 'none');
-  opened.store.batch([boots(8), put(2, 99)], true, () => undefined);
+  opened.store.batch([bootCounter(8), put(2, 99)], true, () => undefined);
   opened.queue.runAll();
   const again = open(opened);
   expect(again.lost).toMatch(/modified without its journal/);
@@ -355,15 +355,15 @@ test('S23 if a version without a journal has since written to the store, old jou
 
 test('a boot counter update goes to the store, and later records carry the new boot ID', () => {
   const opened = withActiveJournal();
-  const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
+  const bootCounter = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.bootCounter, value: encodeCounter(value) });
   write(opened, [put(1)]);
-  write(opened, [boots(1)]);
+  write(opened, [bootCounter(1)]);
   expect(readAll(opened)).toMatchObject({ 1: 1 });
   write(opened, [put(2)]);
   crash(opened, 'all');
   const again = open(opened);
   expect(again.lost).toBeNull();
-  write(again, [boots(2)]);
+  write(again, [bootCounter(2)]);
   write(again, [put(3)]);
   crash(again, 'none');
   const last = open(opened);

@@ -117,11 +117,11 @@ export class JournaledStore implements KeyValueStore {
       if (journalError !== null) return done(journalError, null);
       store.get(LogKey.journal, (markError, stored) => {
         if (markError !== null) return done(markError, null);
-        store.get(LogKey.boots, (bootsError, boots) => {
-          if (bootsError !== null) return done(bootsError, null);
+        store.get(LogKey.bootCounter, (bootCounterError, bootCounter) => {
+          if (bootCounterError !== null) return done(bootCounterError, null);
           store.scan({ gte: ALL_START, lt: ALL_END, limit: 1 }, (scanError, rows) => {
             if (scanError !== null) return done(scanError, null);
-            const { lost, ...found } = inspectJournal(content, stored, bootIdOf(boots), rows.length === 0);
+            const { lost, ...found } = inspectJournal(content, stored, bootIdOf(bootCounter), rows.length === 0);
             done(null, { store: new JournaledStore(store, journal, options, found), lost });
           });
         });
@@ -220,7 +220,7 @@ export class JournaledStore implements KeyValueStore {
    * opened) always bypasses the journal, because the journal records from the previous process run must reach the store first.
    */
   private fits(ops: readonly KeyValueOp[]): boolean {
-    if (this.isErasing || ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
+    if (this.isErasing || ops.some(({ key }) => sameKey(key, LogKey.bootCounter))) return false;
     const bytes = journalRecordBytes(ops);
     return bytes <= RECORD_BYTES_MAX && this.position + bytes <= this.journal.byteLength;
   }
@@ -251,7 +251,7 @@ export class JournaledStore implements KeyValueStore {
   private writeToStore(ops: readonly KeyValueOp[], sync: boolean, end: Done): void {
     const { state, unflushed } = this;
     this.unflushed = [];
-    for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.bootId = bootIdOf(op.value);
+    for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.bootCounter)) this.bootId = bootIdOf(op.value);
     const combinedOps = unflushed.length === 0 ? [...ops] : unflushed.concat(ops);
     // If the journal is empty, a synced batch puts it into use by assigning a new generation ID.
     const generation = state.kind !== 'blank' ? state.generation : sync ? this.options.newGeneration() : null;
@@ -330,8 +330,8 @@ function markOf(mark: JournalMark): KeyValueOp {
  * Derives the boot ID from the boot counter record. The record's trailing checksum is excluded, because the CRC of data followed by its own
  * CRC is a constant.
  */
-function bootIdOf(boots: Uint8Array | null): number {
-  return boots === null ? 0 : crc32c(boots, 0, Math.max(0, boots.length - CHECKSUM_BYTES));
+function bootIdOf(bootCounter: Uint8Array | null): number {
+  return bootCounter === null ? 0 : crc32c(bootCounter, 0, Math.max(0, bootCounter.length - CHECKSUM_BYTES));
 }
 
 interface JournalInspection {

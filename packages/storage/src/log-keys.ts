@@ -8,7 +8,7 @@ export const LogKey = {
   identity: named('identity'),
   hardState: named('hard-state'),
   base: named('base'),
-  boots: named('boots'),
+  bootCounter: named('boots'),
   initialConfig: named('initial-config'),
   bootstrap: named('bootstrap'),
   startConfig: named('start-config'),

@@ -196,7 +196,7 @@ test.each([
           finish(machine, (done) => opened.store.persist(null, null, more, done));
           crash(machine, 'none', 'none', 'none');
           const again = open(machine);
-          expect(again).toMatchObject({ damaged: opened.damaged, boots: opened.boots + 1 });
+          expect(again).toMatchObject({ damaged: opened.damaged, bootCounter: opened.bootCounter + 1 });
           expect(sameBlocks(again.blocks, [...opened.blocks, ...more])).toBe(true);
         }
       }

@@ -7,8 +7,8 @@ import { LogStore, type OpenedLog } from './log-store';
 test('a formatted data directory keeps its identity and counts each boot', () => {
   const machine = formattedMachine();
   finish(machine, (done) => machine.store.saveInitialConfig(CONFIG, LINEAGE, null, done));
-  expect(machine.store.boots).toBe(1);
-  for (const boots of [2, 3]) {
+  expect(machine.store.bootCounter).toBe(1);
+  for (const bootCounter of [2, 3]) {
     machine.kv.crash();
     machine.tailMarker.crash();
     const opened = open(machine);
@@ -23,7 +23,7 @@ test('a formatted data directory keeps its identity and counts each boot', () =>
       damaged: false,
       damage: null,
       initialConfig: CONFIG,
-      boots,
+      bootCounter,
     });
   }
 });
@@ -389,7 +389,7 @@ describe('data loss detection', () => {
         if (opened.kind !== 'formed') continue;
         expect(opened.hardState).toEqual({ term: 1, votedFor: 1 });
         expect(opened.incarnation).toBe('one');
-        expect(opened.boots).toBe(2);
+        expect(opened.bootCounter).toBe(2);
         expect(opened.blocks).toEqual(blocks.slice(0, opened.blocks.length));
         if (!opened.damaged) expect(opened.blocks).toEqual(blocks);
       }
@@ -417,7 +417,7 @@ describe('data loss detection', () => {
       expect(machine.kv.dropRange(row.key, past)).toBe(1);
       const opened = tryOpen(machine);
       if (opened.kind === 'formed' && !opened.damaged) {
-        expect(opened).toMatchObject({ blocks, hardState: { term: 1, votedFor: 1 }, boots: 2 });
+        expect(opened).toMatchObject({ blocks, hardState: { term: 1, votedFor: 1 }, bootCounter: 2 });
       } else expect(['formed', 'termLost']).toContain(opened.kind);
     }
   });

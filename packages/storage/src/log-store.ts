@@ -79,7 +79,7 @@ export type OpenedLog =
       /** The commit index last recorded by the previous process, or 0 if unknown. */
       readonly committed: number;
       /** Number of times the log has been opened, including this time. The same value is never returned twice. */
-      readonly boots: number;
+      readonly bootCounter: number;
     };
 
 /**
@@ -166,7 +166,7 @@ export class LogStore {
     return this.index.length;
   }
 
-  get boots(): number {
+  get bootCounter(): number {
     return this.bootCount;
   }
 
@@ -237,7 +237,7 @@ export class LogStore {
       lastIndex: 0,
       lastChain: 0,
       cuts: 0,
-      boots: 1,
+      bootCounter: 1,
       formed: false,
       replaced,
       damaged: false,
@@ -251,7 +251,7 @@ export class LogStore {
           put(LogKey.identity, encodeIdentity(identity)),
           put(LogKey.hardState, encodeHardState(this.currentHardState)),
           put(LogKey.base, encodeLogBase({ start: LOG_ORIGIN, cuts: 0 })),
-          put(LogKey.boots, encodeCounter(1)),
+          put(LogKey.bootCounter, encodeCounter(1)),
         ];
         this.queue.write(ops, true, () => this.updateTailMarker({ formed: true }, () => this.queue.complete(job)), null);
       });
@@ -538,7 +538,7 @@ export class LogStore {
     this.decision = verified.bootstrapDecision;
     this.lastPurgedZxid = verified.purgedZxid;
     const index = new BlockIndex(base.start, blocks);
-    const boots = verified.boots + 1;
+    const bootCounter = verified.bootCounter + 1;
     // Deleting corrupted blocks counts as a truncation. Incrementing the truncation count invalidates the previously recorded end of the
     // log.
     const cuts = base.cuts + (verified.damagedNow ? 1 : 0);
@@ -550,7 +550,7 @@ export class LogStore {
         lastIndex: index.end.index,
         lastChain: index.end.chain,
         cuts,
-        boots,
+        bootCounter,
         formed: true,
         replaced: identity.replaced,
         damaged: damage !== null,
@@ -560,7 +560,7 @@ export class LogStore {
       damage,
     );
     const ops: KeyValueOp[] = verified.strayKeys.map((key) => ({ type: 'delete', key }));
-    ops.push(put(LogKey.boots, encodeCounter(boots)), put(LogKey.hardState, encodeHardState(hardState)), this.basePut());
+    ops.push(put(LogKey.bootCounter, encodeCounter(bootCounter)), put(LogKey.hardState, encodeHardState(hardState)), this.basePut());
     if (this.replacing) ops.push(put(LogKey.identity, encodeIdentity(identity)));
     if (damage !== null) ops.push(put(LogKey.damage, encodeText(damage)));
     const opened: OpenedLog = {
@@ -577,7 +577,7 @@ export class LogStore {
       initialConfig: verified.initialConfig,
       startConfig: verified.startConfig,
       committed: verified.committed,
-      boots,
+      bootCounter,
     };
     const job = this.queue.write(
       ops,
@@ -595,7 +595,7 @@ export class LogStore {
     this.index = index;
     this.currentHardState = tailMarker.hardState;
     this.cuts = tailMarker.cuts;
-    this.bootCount = tailMarker.boots;
+    this.bootCount = tailMarker.bootCounter;
     this.currentDamage = damage;
     const atOnce = (run: () => void): void => run();
     this.writer = new TailMarkerWriter(this.tailMarkerFile, tailMarker, (error) => this.queue.fail(error), this.options.later ?? atOnce);

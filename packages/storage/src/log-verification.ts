@@ -42,7 +42,7 @@ export type VerifiedLog =
       readonly blocks: readonly Block[];
       /** Keys to delete: leftovers of an interrupted compaction, and blocks after a corruption. */
       readonly strayKeys: readonly Uint8Array[];
-      readonly boots: number;
+      readonly bootCounter: number;
       /**
        * A description of the corruption, or null if there is none. The description persists across restarts until the log is marked as
        * repaired.
@@ -168,7 +168,7 @@ export function emptyLogOf(tailMarker: TailMarker, clusterName: string): Verifie
     base: { start: LOG_ORIGIN, cuts: tailMarker.cuts },
     blocks: [],
     strayKeys: [],
-    boots: tailMarker.boots,
+    bootCounter: tailMarker.bootCounter,
     damage: 'the log store was lost or quarantined',
     damagedNow: true,
     initialConfig: null,
@@ -259,7 +259,7 @@ function evaluateLog(
     base: { start: base.start, cuts: Math.max(base.cuts, tailMarker?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
-    boots: Math.max(read(LogKey.boots, decodeCounter) ?? 0, tailMarker?.boots ?? 0),
+    bootCounter: Math.max(read(LogKey.bootCounter, decodeCounter) ?? 0, tailMarker?.bootCounter ?? 0),
     damage: found ?? remembered,
     damagedNow: found !== null,
     initialConfig: read(LogKey.initialConfig, decodeConfigRecord),

@@ -14,7 +14,7 @@ export interface TailMarker {
   readonly lastIndex: number;
   readonly lastChain: number;
   readonly cuts: number;
-  readonly boots: number;
+  readonly bootCounter: number;
   /**
    * True once the log's metadata records have been written; if they are missing after that, data was lost. False only during formatting.
    */
@@ -59,7 +59,7 @@ export function encodeTailMarker(tailMarker: TailMarker): Uint8Array {
   view.setUint32(20, tailMarker.lastChain, true);
   writeUint64(view, 24, tailMarker.lastIndex);
   writeUint64(view, 32, tailMarker.cuts);
-  writeUint64(view, 40, tailMarker.boots);
+  writeUint64(view, 40, tailMarker.bootCounter);
   bytes.set(incarnation, FIXED_BYTES);
   return sealRecord(bytes);
 }
@@ -81,7 +81,7 @@ export function decodeTailMarker(bytes: Uint8Array): TailMarker | { readonly for
     lastIndex: readUint64(view, 24),
     lastChain: view.getUint32(20, true),
     cuts: readUint64(view, 32),
-    boots: readUint64(view, 40),
+    bootCounter: readUint64(view, 40),
     formed: (flags & FORMED) !== 0,
     replaced: (flags & REPLACED) !== 0,
     damaged: (flags & DAMAGED) !== 0,

@@ -9,7 +9,7 @@ const FIRST: TailMarker = {
   lastIndex: 0,
   lastChain: 0,
   cuts: 0,
-  boots: 1,
+  bootCounter: 1,
   formed: true,
   replaced: false,
   damaged: false,

@@ -20,7 +20,7 @@ export const Feature = {
   /** Enables the access policy, logins, and the ACL schemes that they use. */
   accessPolicy: 3,
   /** The log is split into log segments, each in its own store. */
-  logStretches: 3,
+  logSegments: 3,
   /**
    * A log block may set an offset between the log's internal clock and znode timestamps. The offset lets znode timestamps follow a
    * correction of the system clock without affecting TTLs.

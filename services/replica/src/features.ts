@@ -5,7 +5,7 @@ import { HistoryFeature } from './history/history-feature';
 import { kubernetesFeature } from './kubernetes/kubernetes-feature';
 import { HttpFeature } from './nodes-api/http-feature';
 import { recipesFeature } from './recipes/recipes-feature';
-import type { Core, ReplicaFeature } from './seam';
+import type { Core, ReplicaFeature } from './feature-hooks';
 import { ZooKeeperFeature } from './zookeeper/zookeeper-feature';
 
 export { preparePod as prepareProcess } from './kubernetes/kubernetes-feature';

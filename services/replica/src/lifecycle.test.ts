@@ -9,7 +9,7 @@ import { readConfiguration } from './configuration/configuration';
 import type { Stores } from './disk/stores';
 import { createFeatures } from './features';
 import { Replica, type BoundPorts } from './lifecycle';
-import type { ReplicaFeature } from './seam';
+import type { ReplicaFeature } from './feature-hooks';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 import { version } from './version';

@@ -39,7 +39,7 @@ import { takeRequestCounts } from './process/request-counts';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';
-import type { Core, FeaturePorts, ListeningPorts, Orchestrator, ReplicaFeature } from './seam';
+import type { Core, FeaturePorts, ListeningPorts, Orchestrator, ReplicaFeature } from './feature-hooks';
 import { QuorumGuard } from './shutdown/quorum-guard';
 import { ShutdownDeadline } from './shutdown/shutdown-deadline';
 import { version } from './version';
@@ -93,7 +93,7 @@ type Stage = 'starting' | 'running' | 'stopping' | 'stopped';
  * connections are accepted but not served until the replica is ready.
  * Shutdown order: wait until the quorum can spare this replica, report not ready, drain clients while the engine transfers leadership, stop
  * the engine, and close the listeners.
- * The features take part through the hooks in `seam.ts`.
+ * The features take part through the hooks in `feature-hooks.ts`.
  */
 export class Replica {
   private readonly clock = new SystemClock();
@@ -396,9 +396,9 @@ export class Replica {
   private hello(): PeerHello {
     const { replica, clusterName: cluster, featureLevel, featureLevelMin } = this.configuration.engine;
     const { engine, processId: process } = this;
-    const volume = { incarnation: engine?.incarnation ?? '', volumeAge: engine?.volumeAge ?? null };
+    const volume = { incarnation: engine?.incarnation ?? '', dataDirProgress: engine?.dataDirProgress ?? null };
     const lineage = engine?.lineage ?? null;
-    const { clusterUuid = '', incarnations: memberIncarnations = [] } = engine?.affiliation ?? {};
+    const { clusterUuid = '', incarnations: memberIncarnations = [] } = engine?.clusterIdentity ?? {};
     const membership = lineage === null ? { joins: true } : { lineageId: lineage.id, earlierLineageIds: lineage.earlierIds };
     return { replica, cluster, featureLevel, featureLevelMin, process, ...volume, clusterUuid, memberIncarnations, ...membership };
   }

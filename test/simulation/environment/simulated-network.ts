@@ -36,7 +36,7 @@ export interface NetworkObserver {
   onUnreachable?(from: number, to: number, untilMs: number): void;
 }
 
-const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
+const UNNAMED: PeerIdentity = { incarnation: '', process: '', dataDirProgress: null };
 /**
  * These three times match `services/replica`. `IDENTIFY_MS` is the timeout for identifying a peer. `REFUSED_MS` is the delay before
  * identification is retried after a refused connection. `UNCOUNTED_MS` is the time after which the connection of an unverified peer is

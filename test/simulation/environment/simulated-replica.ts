@@ -68,10 +68,10 @@ export class ReplicaProcess implements NetworkProcess {
 
   get identity(): PeerIdentity {
     const lineage = this.engine?.lineage ?? null;
-    const affiliation = this.engine?.affiliation;
-    const volumeAge = this.engine?.volumeAge ?? null;
+    const clusterIdentity = this.engine?.clusterIdentity;
+    const dataDirProgress = this.engine?.dataDirProgress ?? null;
     const { incarnation, name: process, featureLevelMin } = this;
-    return { incarnation, process, volumeAge, lineage, featureLevelMin, ...(affiliation !== undefined && { affiliation }) };
+    return { incarnation, process, dataDirProgress, lineage, featureLevelMin, ...(clusterIdentity !== undefined && { clusterIdentity }) };
   }
 
   get isOnSeparateMachine(): boolean {

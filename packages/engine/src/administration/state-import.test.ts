@@ -109,7 +109,7 @@ describe('skipping zxids', () => {
     cluster.untilConverged();
     cluster.hold('append', leader.id);
     const request = requestImport(follower, run.next([importedZnode('/a', 5)]));
-    cluster.clock.until(() => leader.engine?.volumeAge?.lastIndex === 15 * EPOCH);
+    cluster.clock.until(() => leader.engine?.dataDirProgress?.lastIndex === 15 * EPOCH);
     cluster.clock.run(5);
     leader.crash();
     cluster.release();

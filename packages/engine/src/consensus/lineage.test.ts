@@ -12,7 +12,12 @@ function started(seed: number): TestCluster {
 /** Returns the status that `server` assigns to `dialer` without looking up its address, or null if it needs the lookup. */
 function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus | null {
   let status: PeerStatus | null = null;
-  const identity = { incarnation: engine?.incarnation ?? '', process: 'process', volumeAge: null, affiliation: engine?.affiliation };
+  const identity = {
+    incarnation: engine?.incarnation ?? '',
+    process: 'process',
+    dataDirProgress: null,
+    clusterIdentity: engine?.clusterIdentity,
+  };
   server.engine?.onPeerHello(id, identity, (decided) => (status = decided));
   return status;
 }
@@ -29,8 +34,8 @@ test('a replica that has just restarted and has not applied its cluster ID rejec
   const replica = own.replica(1);
   replica.crash();
   replica.start();
-  own.clock.until(() => replica.engine?.affiliation !== undefined);
-  expect(replica.engine?.affiliation?.clusterUuid).toBe('');
+  own.clock.until(() => replica.engine?.clusterIdentity !== undefined);
+  expect(replica.engine?.clusterIdentity?.clusterUuid).toBe('');
   expect(statusAt(replica, started(2).replica(2))).toBe('foreign');
   expect(statusAt(replica, own.replica(2))).toBeNull();
 });
@@ -39,9 +44,9 @@ describe('two recovered clusters', () => {
   const cluster = (id: string, earlier: string[], clusterUuid = 'one') => ({
     incarnation: 'i',
     process: 'p',
-    volumeAge: null,
+    dataDirProgress: null,
     lineage: { id, earlierIds: ['', ...earlier] },
-    affiliation: { clusterUuid, incarnations: ['i'] },
+    clusterIdentity: { clusterUuid, incarnations: ['i'] },
   });
 
   test.each([
@@ -52,7 +57,7 @@ describe('two recovered clusters', () => {
     ['descend from each other, against the clock', cluster('1-a', ['2-b']), cluster('2-b', []), 'superseded'],
     ['have different cluster IDs', cluster('2-a', [], 'other'), cluster('1-b', []), 'foreign'],
   ])('that %s', (_name, later, earlier, statusOfEarlier) => {
-    expect(statusByLineage(later.lineage, later.affiliation.clusterUuid, earlier)).toBe(statusOfEarlier);
-    expect(statusByLineage(earlier.lineage, earlier.affiliation.clusterUuid, later)).toBe('foreign');
+    expect(statusByLineage(later.lineage, later.clusterIdentity.clusterUuid, earlier)).toBe(statusOfEarlier);
+    expect(statusByLineage(earlier.lineage, earlier.clusterIdentity.clusterUuid, later)).toBe('foreign');
   });
 });

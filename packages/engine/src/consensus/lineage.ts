@@ -1,4 +1,4 @@
-import { BOOTSTRAP_LINEAGE, type Affiliation, type Lineage } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE, type ClusterIdentity, type Lineage } from '@grove/wire';
 import type { PeerIdentity, PeerStatus } from '../ports';
 
 /**
@@ -12,7 +12,7 @@ export function statusByLineage(own: Lineage | null, clusterUuid: string, peer: 
   const { lineage = BOOTSTRAP_LINEAGE } = peer;
   if (own === null || lineage === null || own.id === lineage.id) return null;
   if (own.earlierIds.includes(lineage.id)) return 'superseded';
-  const peerUuid = peer.affiliation?.clusterUuid ?? '';
+  const peerUuid = peer.clusterIdentity?.clusterUuid ?? '';
   const isOtherCluster = clusterUuid !== '' && peerUuid !== '' && clusterUuid !== peerUuid;
   return !isOtherCluster && isLaterRecovery(own, lineage) ? 'superseded' : 'foreign';
 }
@@ -31,7 +31,7 @@ function isLaterRecovery(own: Lineage, other: Lineage): boolean {
  * replicas have one. If not, two replicas of the same cluster know at least one common data directory: of any two members, the one that
  * joined later started with a configuration that contains the other.
  */
-export function statusByAffiliation(own: Affiliation | undefined, { affiliation: other }: PeerIdentity): PeerStatus | null {
+export function statusByClusterIdentity(own: ClusterIdentity | undefined, { clusterIdentity: other }: PeerIdentity): PeerStatus | null {
   if (own === undefined || other === undefined) return null;
   if (own.clusterUuid !== '' && other.clusterUuid !== '') return own.clusterUuid === other.clusterUuid ? null : 'foreign';
   return own.incarnations.some((incarnation) => other.incarnations.includes(incarnation)) ? null : 'foreign';

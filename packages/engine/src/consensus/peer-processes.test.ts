@@ -1,7 +1,7 @@
 import type { PeerIdentity, PeerStatus } from '../ports';
 import { PeerProcesses } from './peer-processes';
 
-const identity = (process: string, incarnation = 'volume'): PeerIdentity => ({ incarnation, process, volumeAge: null });
+const identity = (process: string, incarnation = 'volume'): PeerIdentity => ({ incarnation, process, dataDirProgress: null });
 
 /**
  * Simulates a peer's view of replica 2: which process listens at replica 2's address, and the status assigned to each process that connects

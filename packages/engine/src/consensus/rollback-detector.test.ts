@@ -4,7 +4,7 @@ import { RollbackDetector } from './rollback-detector';
 const identity = (process: string, starts: number, term: number, lastIndex: number, incarnation = 'volume'): PeerIdentity => ({
   incarnation,
   process,
-  volumeAge: { starts, term, lastIndex },
+  dataDirProgress: { starts, term, lastIndex },
 });
 
 test('a normal restart is not a rollback', () => {
@@ -46,5 +46,5 @@ test.each([
 test('detects nothing if the peer does not report its progress counters', () => {
   const memory = new RollbackDetector();
   memory.isRolledBack(2, identity('a', 5, 6, 50), 0);
-  expect(memory.isRolledBack(2, { incarnation: 'volume', process: 'b', volumeAge: null }, 9)).toBe(false);
+  expect(memory.isRolledBack(2, { incarnation: 'volume', process: 'b', dataDirProgress: null }, 9)).toBe(false);
 });

@@ -57,10 +57,10 @@ export class RollbackDetector {
    * Returns true if the peer's data directory was rolled back. `ledTerm` is the current term if this replica is the leader, and 0
    * otherwise.
    */
-  isRolledBack(peer: ReplicaId, { incarnation, process, volumeAge }: PeerIdentity, ledTerm: number): boolean {
-    if (incarnation === '' || volumeAge === null) return false;
+  isRolledBack(peer: ReplicaId, { incarnation, process, dataDirProgress }: PeerIdentity, ledTerm: number): boolean {
+    if (incarnation === '' || dataDirProgress === null) return false;
     if (this.old.has(incarnation)) return true;
-    const { starts, term, lastIndex } = volumeAge;
+    const { starts, term, lastIndex } = dataDirProgress;
     const known = this.known.get(peer);
     if (known?.incarnation !== incarnation) {
       this.known.set(peer, { incarnation, process, starts, ledTerm: 0, acknowledged: [] });

@@ -100,25 +100,25 @@ test('writes forwarded by a removed replica are not logged, even before it learn
 
 test('an epoch exceeds all epochs in the state and those of earlier starts', () => {
   const volume = { incarnation: 'loyw3v28-0001020304050607', epoch: 1_000 };
-  expect(epochAbove({ ...volume, boots: 1 }, 0)).toBe(1_000);
+  expect(epochAbove({ ...volume, bootCounter: 1 }, 0)).toBe(1_000);
   let last = 5_000;
   let before = 0;
-  for (let boots = 1; boots < 50; boots += 1) {
-    const epoch = epochAbove({ ...volume, epoch: volume.epoch + boots, boots }, last);
+  for (let bootCounter = 1; bootCounter < 50; bootCounter += 1) {
+    const epoch = epochAbove({ ...volume, epoch: volume.epoch + bootCounter, bootCounter }, last);
     expect(epoch).toBeGreaterThan(Math.max(last, before));
     // Only every third process start writes an entry, so the state does not record the epochs of the other starts.
-    if (boots % 3 === 0) last = epoch;
+    if (bootCounter % 3 === 0) last = epoch;
     before = epoch;
   }
-  const other = epochAbove({ incarnation: 'loyw3v28-0001020404050607', epoch: 1_000, boots: 1 }, 5_000);
-  expect(other).not.toBe(epochAbove({ ...volume, boots: 1 }, 5_000));
+  const other = epochAbove({ incarnation: 'loyw3v28-0001020404050607', epoch: 1_000, bootCounter: 1 }, 5_000);
+  expect(other).not.toBe(epochAbove({ ...volume, bootCounter: 1 }, 5_000));
 });
 
 test('an epoch is normally derived from the creation time of the data directory and the start count', () => {
   const incarnation = 'loyw3v28-0001020304050607';
   let last = epochOf(incarnation, 1);
-  for (let boots = 2; boots < 5; boots += 1) {
-    const epoch = epochAbove({ incarnation, epoch: epochOf(incarnation, boots), boots }, last);
+  for (let bootCounter = 2; bootCounter < 5; bootCounter += 1) {
+    const epoch = epochAbove({ incarnation, epoch: epochOf(incarnation, bootCounter), bootCounter }, last);
     expect(epoch).toBe(last + 1);
     last = epoch;
   }

@@ -340,9 +340,9 @@ test.each(['was removed', 'has the wrong incarnation'])(
         round: 1_000_000,
         sessionIds: [],
         valuesWanted: false,
-        commitsUnhurried: false,
+        commitsDelayable: false,
         featureLevel: 0,
-        shortage: 0,
+        pressureFlags: 0,
       } as const,
     ]) {
       leader.engine?.onPeerMessage(follower.id, 'control', encodeControl(message), incarnation);

@@ -16,7 +16,7 @@ test('a replica that was removed while down is notified whenever it reconnects',
   other.start();
   testCluster.clock.run(3_000);
   expect(other.engine?.status()).toMatchObject({ removed: false, ready: false });
-  testCluster.leader?.engine?.onPeerHello(other.id, { incarnation: '', process: 'again', volumeAge: null }, () => undefined);
+  testCluster.leader?.engine?.onPeerHello(other.id, { incarnation: '', process: 'again', dataDirProgress: null }, () => undefined);
   testCluster.clock.run(1_000);
   expect(other.engine?.status()).toMatchObject({ removed: true, ready: false });
   expect(leader.engine?.status()).toMatchObject({ removed: false, ready: true });

@@ -192,9 +192,9 @@ export class PeerInbox {
         this.context.levels.recordReport(from, message.featureLevel);
         this.context.changeProposer.connections.set(from, message.connectedMembers);
         this.context.preference.onReport(from, message.leaderPriority, this.context.nowMs());
-        this.context.notices.onReport(from, message.commitsUnhurried);
+        this.context.notices.onReport(from, message.commitsDelayable);
         if (message.valuesWanted) this.context.values.activate();
-        this.context.pressure.recordReport(from, message.shortage);
+        this.context.pressure.recordReport(from, message.pressureFlags);
         const isMemberInTerm =
           message.term === raft.term && raft.config.members.some((one) => one.id === from && one.incarnation === incarnation);
         this.context.sessions.leadership?.takeReport(from, message, isMemberInTerm && raft.isQuorumWith([from]));
@@ -204,7 +204,7 @@ export class PeerInbox {
         // Only the current term's leader can confirm sessions. Ignore late replies from a deposed leader.
         if (from !== this.context.leader.id || message.term !== raft.term) return;
         if (message.valuesWanted) this.context.values.activate();
-        this.context.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
+        this.context.pressure.onDecision({ flags: message.pressureFlags, shortReplicas: message.shortReplicas });
         this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index);
         return;
       case 'probe': {

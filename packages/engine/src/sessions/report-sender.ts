@@ -19,9 +19,9 @@ export class ReportSender {
       term: raft.term,
       ...report,
       valuesWanted: values.isActive,
-      commitsUnhurried: commits.takeIsDelayable(),
+      commitsDelayable: commits.takeIsDelayable(),
       featureLevel: options.featureLevel,
-      shortage: pressure.own,
+      pressureFlags: pressure.own,
       leaderPriority: isHealthy && !this.isRetiring ? leaderPriorityOf(options.replica, options.preferredLeaders) : 0,
       connectedMembers: this.connectedMembers(),
     });
@@ -47,7 +47,7 @@ export class ReportSender {
     const { pressure, raft, replica, reports, transport, values } = this.context;
     if (to === replica) return reports.onConfirmed(round, refusedSessionIds, index);
     const { flags, shortReplicas } = pressure.decide();
-    const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, shortage: flags, shortReplicas };
+    const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, pressureFlags: flags, shortReplicas };
     transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index }), isFollowed);
   }
 

@@ -14,7 +14,7 @@ export interface Recovered {
   /** The default epoch for the entries that this process forwards. It increases with every start on this data directory. */
   readonly epoch: number;
   /** Number of starts on this data directory, including this one. */
-  readonly boots: number;
+  readonly bootCounter: number;
   readonly hardState: HardState;
   readonly logStart: LogPosition;
   readonly blocks: readonly Block[];
@@ -38,15 +38,15 @@ export function newIncarnation(ports: EnginePorts): string {
   return `${Math.max(0, Math.floor(ports.clock.wallMs())).toString(36)}-${ports.random.bytes(8).toHex()}`;
 }
 
-const BOOTS_PER_MS = 1000;
+const STARTS_PER_MS = 1000;
 
 /**
  * Returns the time when the data directory was initialized (in milliseconds) times 1,000, plus the number of starts. The result is below
  * 2^53 until the year 2255.
  */
-export function epochOf(incarnation: string, boots: number): number {
+export function epochOf(incarnation: string, bootCounter: number): number {
   const formattedMs = Number.parseInt(incarnation.split('-')[0] ?? '0', 36);
-  return (Number.isSafeInteger(formattedMs) ? formattedMs : 0) * BOOTS_PER_MS + boots;
+  return (Number.isSafeInteger(formattedMs) ? formattedMs : 0) * STARTS_PER_MS + bootCounter;
 }
 
 /**
@@ -63,11 +63,14 @@ const EPOCH_OFFSET_RANGE = 2 ** 20;
  * between starts. If an earlier process still has entries in flight with a higher epoch, the forwarder detects those entries and restarts
  * with an epoch above theirs.
  */
-export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incarnation' | 'epoch' | 'boots'>, last: number): number {
+export function epochAbove(
+  { incarnation, epoch, bootCounter }: Pick<Recovered, 'incarnation' | 'epoch' | 'bootCounter'>,
+  last: number,
+): number {
   if (epoch > last) return epoch;
   const random = Number.parseInt(incarnation.split('-')[1]?.slice(0, 8) ?? '', 16);
   const step = Number.isSafeInteger(random) ? random % EPOCH_OFFSET_RANGE : 0;
-  return last + step + boots;
+  return last + step + bootCounter;
 }
 
 /**
@@ -181,7 +184,7 @@ class DataDirOpener {
     if (config !== null) this.loadState(opened, config);
     else if (log.logEnd.index > 0 || opened.damage !== null) this.onConfigLost(opened);
     else if (this.mode === 'offline') this.fail(new Error(EMPTY_DATA_DIR));
-    else this.startEmpty(this.emptyState(log, opened.incarnation, opened.boots, !opened.replaced));
+    else this.startEmpty(this.emptyState(log, opened.incarnation, opened.bootCounter, !opened.replaced));
   }
 
   /**
@@ -265,11 +268,11 @@ class DataDirOpener {
   }
 
   /** Rejoins the cluster with the same identity, term and vote. The configuration and state come from the cluster, as for a new member. */
-  private rejoin({ store, incarnation, boots, hardState }: FormattedLog): void {
+  private rejoin({ store, incarnation, bootCounter, hardState }: FormattedLog): void {
     const message =
       'the log is damaged (its store was lost or moved away as corrupted); this replica will not vote until it is repaired from its peers';
     this.ports.host.log('warn', message, { term: hardState.term, votedFor: hardState.votedFor ?? 0 });
-    this.startEmpty({ ...this.emptyState(store, incarnation, boots, false), damaged: true });
+    this.startEmpty({ ...this.emptyState(store, incarnation, bootCounter, false), damaged: true });
   }
 
   private format(log: LogStore, mayBootstrap: boolean): void {
@@ -285,12 +288,12 @@ class DataDirOpener {
     this.snapshots.discardAll((error) => (error === null ? this.done(null, state) : this.fail(error)));
   }
 
-  private emptyState(log: LogStore, incarnation: string, boots: number, mayBootstrap: boolean): Recovered {
+  private emptyState(log: LogStore, incarnation: string, bootCounter: number, mayBootstrap: boolean): Recovered {
     return {
       log,
       incarnation,
-      epoch: epochOf(incarnation, boots),
-      boots,
+      epoch: epochOf(incarnation, bootCounter),
+      bootCounter,
       hardState: log.hardState,
       blocks: [],
       damaged: false,
@@ -327,6 +330,16 @@ class DataDirOpener {
 
 /** Returns the fields of `Recovered` that come from a member's log store. */
 function logState(opened: FormattedLog): Omit<Recovered, 'logStart' | 'config' | 'snapshot' | 'tree' | 'position'> {
-  const { store, incarnation, boots, hardState, blocks, damaged, committed } = opened;
-  return { log: store, incarnation, epoch: epochOf(incarnation, boots), boots, hardState, blocks, damaged, committed, mayBootstrap: false };
+  const { store, incarnation, bootCounter, hardState, blocks, damaged, committed } = opened;
+  return {
+    log: store,
+    incarnation,
+    epoch: epochOf(incarnation, bootCounter),
+    bootCounter,
+    hardState,
+    blocks,
+    damaged,
+    committed,
+    mayBootstrap: false,
+  };
 }

@@ -38,7 +38,7 @@ function expectRaised(cluster: TestCluster): void {
   cluster.assertHealthy();
 }
 
-const progress = ({ engine }: TestReplica) => ({ term: engine?.volumeAge?.term, lastIndex: engine?.volumeAge?.lastIndex });
+const progress = ({ engine }: TestReplica) => ({ term: engine?.dataDirProgress?.term, lastIndex: engine?.dataDirProgress?.lastIndex });
 
 test.each([1, 2, 3, 4, 5, 6, 7].flatMap((level) => [1, 3].map((size) => [level, size])))(
   'data of level %i is raised after all of its %i replicas are restarted',

@@ -91,7 +91,7 @@ export class UpgradeGate {
     if (this.leader !== null) {
       const { id, term } = this.leader;
       const { featureLevel } = this.options;
-      const report = { term, round: 0, sessionIds: [], valuesWanted: false, commitsUnhurried: true, featureLevel, shortage: 0 };
+      const report = { term, round: 0, sessionIds: [], valuesWanted: false, commitsDelayable: true, featureLevel, pressureFlags: 0 };
       const change = encodeMembershipChange(LEVEL_QUERY, null);
       this.ports.transport.send(id, 'control', encodeControl({ type: 'sessionReport', ...report }));
       this.ports.transport.send(id, 'control', encodeControl({ type: 'membershipChange', term, token: 0, change }));

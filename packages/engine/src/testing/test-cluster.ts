@@ -132,7 +132,7 @@ export class TestReplica {
           const other = cluster.replicas[peer - 1];
           const engine = cluster.isCut(this.id, peer) ? null : (other?.engine ?? null);
           const { featureLevelMin } = cluster.options(peer, other?.overrides ?? {});
-          const identity = engine && { incarnation: engine.incarnation, process: '', volumeAge: null, featureLevelMin };
+          const identity = engine && { incarnation: engine.incarnation, process: '', dataDirProgress: null, featureLevelMin };
           cluster.clock.after(
             0.4,
             alive(() => done(identity)),

@@ -5,7 +5,7 @@ export type AppendMessage = Messages['peer.AppendRequest'];
 export type SnapshotMessage = Messages['peer.SnapshotRequest'];
 
 /** What tells a replica's cluster from another cluster with the same name and addresses. */
-export interface Affiliation {
+export interface ClusterIdentity {
   /** The cluster ID that clients see; empty if the replica has not applied one. */
   readonly clusterUuid: string;
   /** The IDs of the data directories in the replica's first and latest configurations. Never empty. */

@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
 import { backupProgramPath } from '../backup-program-path';
-import type { Core, FeaturePorts, ReplicaFeature } from '../seam';
+import type { Core, FeaturePorts, ReplicaFeature } from '../feature-hooks';
 import { BackupSupervisor } from './backup-supervisor';
 import { ScheduledBackupTimer } from './scheduled-backup-timer';
 

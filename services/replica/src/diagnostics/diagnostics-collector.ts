@@ -3,7 +3,7 @@ import type { Examination } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
 import { exposuresOf } from '../process/exposure';
 import { statusReport } from '../process/status-report';
-import type { Core } from '../seam';
+import type { Core } from '../feature-hooks';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { isLoopback } from '../configuration/listen-host';
 import { parseCertificates } from '../configuration/pem';

@@ -3,7 +3,7 @@ import type { BackupFeature } from '../backup/backup-feature';
 import { routes, whenPermitted } from '../grpc/unary-method';
 import { dialedMembers } from '../peers/dial-peer';
 import { callRelay } from '../peers/relay-call';
-import type { Core, ReplicaFeature, Servers } from '../seam';
+import type { Core, ReplicaFeature, Servers } from '../feature-hooks';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { DiagnosticsCollector } from './diagnostics-collector';
 import { REQUEST_BYTES_MAX, Relay } from './relay';

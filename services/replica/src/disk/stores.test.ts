@@ -94,7 +94,7 @@ test('a log in RocksDB is intact after reopening', async () => {
   const stores = await openStores(dataDir);
   const opened = await openLog(stores);
   if (opened.kind !== 'formed') throw new Error(opened.kind);
-  expect(opened).toMatchObject({ damaged: false, boots: 2, hardState: { term: 1, votedFor: 1 } });
+  expect(opened).toMatchObject({ damaged: false, bootCounter: 2, hardState: { term: 1, votedFor: 1 } });
   expect(opened.blocks.map((block) => block.chain)).toEqual(blocks.map((block) => block.chain));
   await close(stores);
 });
@@ -154,7 +154,7 @@ describe('S23 a RocksDB with a missing file', () => {
   });
 
   test("is set aside if the newest log segment's manifest is missing", async () => {
-    const dataDir = join(directory, 'no manifest of a stretch');
+    const dataDir = join(directory, 'no manifest of a segment');
     await filled(dataDir);
     cpSync(join(dataDir, 'log'), join(dataDir, 'copy'), { recursive: true });
     renameSync(join(dataDir, 'copy'), join(dataDir, 'log', 'stretch-1'));
@@ -220,7 +220,7 @@ onJournal('the journal beside them (needs Linux)', () => {
       const stores = await openStores(dataDir);
       const opened = await openJournaled(stores);
       if (opened.kind !== 'formed') throw new Error(opened.kind);
-      expect(opened).toMatchObject({ damaged: false, boots: 1 + start, hardState: { term: 1, votedFor: 1 } });
+      expect(opened).toMatchObject({ damaged: false, bootCounter: 1 + start, hardState: { term: 1, votedFor: 1 } });
       expect(chainsOf(opened.blocks)).toEqual(chainsOf(all));
       await sealed(opened, all, 100 + start);
       await run((done) => opened.store.close(done));
@@ -272,7 +272,7 @@ onJournal('the journal beside them (needs Linux)', () => {
 });
 
 describe('a segmented log', () => {
-  const intact = join(directory, 'stretched');
+  const intact = join(directory, 'segmented');
   const blocks: Block[] = [];
 
   beforeAll(async () => {

@@ -181,7 +181,7 @@ function openLog(
   const segmentBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, writeBufferBytes / 2));
   const segments = openSegmentDirectory(directory, 2 * segmentBytes, retained, files, onFailure);
   return new Promise((resolve, reject) => {
-    SegmentedStore.open(first, segments, { segmentBytes, level: Feature.logStretches, onFailure }, (error, store) =>
+    SegmentedStore.open(first, segments, { segmentBytes, level: Feature.logSegments, onFailure }, (error, store) =>
       store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),
     );
   });

@@ -1,6 +1,6 @@
 import { declareHistoryUsage } from '@grove/telemetry';
 import type { Stores } from '../disk/stores';
-import type { Core, FeaturePorts, ReplicaFeature, Servers } from '../seam';
+import type { Core, FeaturePorts, ReplicaFeature, Servers } from '../feature-hooks';
 import { HistoryService } from './history-service';
 import { HistoryRecording } from './recording';
 

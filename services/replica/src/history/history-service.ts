@@ -18,7 +18,7 @@ import { dialedMembers } from '../peers/dial-peer';
 import { missedEventsPath } from '../peers/peer-protocol';
 import { callRelay } from '../peers/relay-call';
 import { inActiveScope } from '../process/fault-scope';
-import type { Core, Servers } from '../seam';
+import type { Core, Servers } from '../feature-hooks';
 import { mayHideUnder } from './hidden-paths';
 import { liftedDenials } from './lifted-denials';
 import { missedEventsPort } from './missed-events';

@@ -1,7 +1,7 @@
 import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { PODS_MAX } from '../configuration/stateful-set';
-import type { Core, ReplicaFeature } from '../seam';
+import type { Core, ReplicaFeature } from '../feature-hooks';
 import { readNamespace } from './api-request';
 import { ClientAddresses } from './client-address';
 import { MembershipReconciler } from './membership-reconciler';

@@ -1,6 +1,6 @@
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
 import { ConnectFrontEnd, queueBytesMax } from '../json/connect-front-end';
-import type { Core, ReplicaFeature, Servers } from '../seam';
+import type { Core, ReplicaFeature, Servers } from '../feature-hooks';
 import { withNodesApi } from './nodes-front-end';
 
 /** The HTTP APIs on the client port: /v1/nodes, JSON, Connect and gRPC-Web. */

@@ -1,6 +1,6 @@
 import type { PeerEvents, Random } from '@grove/engine';
 import { settingGroups } from '../configuration/settings';
-import type { Core } from '../seam';
+import type { Core } from '../feature-hooks';
 import type { Availability } from './availability';
 import type { PeerHello } from './peer-protocol';
 import { PeerServer } from './peer-server';

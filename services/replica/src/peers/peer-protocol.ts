@@ -73,10 +73,10 @@ export function ignoreCall(): CallEvents {
 export type PeerHello = Pick<WireHello, 'replica' | 'cluster' | 'incarnation' | 'featureLevel'> & Partial<Omit<WireHello, 'type'>>;
 
 export function identityOf(hello: WireHello): PeerIdentity {
-  const { incarnation, process, volumeAge, featureLevelMin, clusterUuid, memberIncarnations: incarnations } = hello;
+  const { incarnation, process, dataDirProgress, featureLevelMin, clusterUuid, memberIncarnations: incarnations } = hello;
   const lineage = hello.joins ? null : { id: hello.lineageId, earlierIds: hello.earlierLineageIds };
-  const affiliation = incarnations.length === 0 ? undefined : { clusterUuid, incarnations };
-  return { incarnation, process, volumeAge, featureLevelMin, lineage, affiliation };
+  const clusterIdentity = incarnations.length === 0 ? undefined : { clusterUuid, incarnations };
+  return { incarnation, process, dataDirProgress, featureLevelMin, lineage, clusterIdentity };
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {

@@ -5,7 +5,7 @@ import { callFailure, type FailureDetails } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
-import type { Core, ReplicaFeature } from '../seam';
+import type { Core, ReplicaFeature } from '../feature-hooks';
 
 /** Serves grove.v1.RecipeService. */
 export function recipesFeature({ configuration, clock, metrics, logger }: Core): ReplicaFeature {

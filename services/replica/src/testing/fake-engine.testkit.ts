@@ -56,9 +56,9 @@ export class FakeStream implements SessionStream {
 /** A fake engine that records calls and returns results configured by the test. */
 export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
-  readonly volumeAge = null;
+  readonly dataDirProgress = null;
   readonly lineage = null;
-  readonly affiliation = undefined;
+  readonly clusterIdentity = undefined;
   peerStatusOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
   readonly streams: FakeStream[] = [];
   readonly watches: { readonly call: WatchCall; readonly sink: WatchSink; cancelled: boolean }[] = [];

@@ -1,7 +1,7 @@
 import type { EngineApi } from '@grove/engine';
 import { PlaintextConnections } from '../connections/plaintext-connections';
 import type { KerberosService } from '../kerberos/kerberos-service';
-import type { Core } from '../seam';
+import type { Core } from '../feature-hooks';
 import { AdminCommands } from './admin-commands';
 import { adminServer } from './admin-http';
 import { GatedPort, type SuspendableListener } from './gated-port';

@@ -1,4 +1,4 @@
-/** The seam between the core of a replica and its features. See DESIGN.md, "The core and the features". */
+/** The interface between the core of a replica and its features. See DESIGN.md, "The core and the features". */
 import type { Clock, EngineApi, EngineOptions, EnginePorts } from '@grove/engine';
 import type { Logger, Metrics } from '@grove/telemetry';
 import type { Configuration, PeerResolver } from './configuration/configuration';
