@@ -56,6 +56,9 @@ const LAST_KEY = Buffer.of(0xff);
 /** Keys that enclose all keys of the log and the snapshot store. */
 const OUTER_KEYS = [Buffer.of(0x01), Buffer.of(0xfe)];
 const DATA_FILE_NAME = /^\d+\.(log|sst)$/;
+/** RocksDB deletes the files that a compaction has replaced on its own threads, and does not report when it has finished. */
+const DELETION_WAIT_MS = 1_000;
+const DELETION_POLL_MS = 20;
 
 /** Wraps bytes in the Buffer that the binding requires, without copying. */
 function view(bytes: Uint8Array): Buffer {
@@ -202,8 +205,14 @@ export class RocksDbStore implements KeyValueStore {
       <Values extends unknown[]>(callback: (...values: Values) => void) =>
       (error: Error | null, ...values: Values): void =>
         error === null ? callback(...values) : done(error, false);
-    const verify = (old: readonly string[]): void =>
-      this.listDataFiles(orFail((names) => done(null, !names.some((name) => old.includes(name)))));
+    const verify = (old: readonly string[], leftMs = DELETION_WAIT_MS): void =>
+      this.listDataFiles(
+        orFail((names) => {
+          const isErased = !names.some((name) => old.includes(name));
+          if (isErased || leftMs <= 0 || this.isClosing) done(null, isErased);
+          else setTimeout(verify, DELETION_POLL_MS, old, leftMs - DELETION_POLL_MS);
+        }),
+      );
     const rewrite = (old: readonly string[]): void =>
       this.reclaim(
         orFail(() =>
