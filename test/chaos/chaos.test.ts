@@ -30,6 +30,8 @@ function chaos(args: readonly string[], interruptAt?: string): Promise<{ readonl
 test(`a short chaos run finds no violations (seed ${SEED})`, async () => {
   const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', String(SEED)]);
   process.stderr.write(output);
+  // Name the violations in the failure, because a summary omits the output.
+  expect(/ [1-9]\d* violations after .*\n([^]*?)\n {2}history and logs/.exec(output)?.[1]).toBeUndefined();
   expect(output.trimEnd().split('\n').pop()).toMatch(/^\d+\.\d minutes, [1-9]\d* operations, 0 violations$/);
   expect(code).toBe(0);
 }, 180_000);

@@ -86,6 +86,32 @@ describe('reconnecting to another replica', () => {
     expect(script.broken).toEqual(broken);
   });
 
+  test.each<[string, Operation, boolean, Rule[]]>([
+    ['a resent listQuotas may fail as overtaken', { type: 'listQuotas', path: '/r' }, true, []],
+    ['a resent page may fail as overtaken', { type: 'getChildren', path: '/r', pageSize: 2 }, true, []],
+    ['a listQuotas must not fail as overtaken without a reconnect', { type: 'listQuotas', path: '/r' }, false, ['reads']],
+    ['a resent getData must not fail as overtaken', read('/r'), true, ['reads']],
+    ['a resent getEphemerals must not fail as overtaken', { type: 'getEphemerals', prefix: '/r' }, true, ['reads']],
+  ])('%s', (_, operation, hasMoved, broken) => {
+    const script = new Script().withRoot();
+    const [before, write] = [script.call(1, operation), script.call(1, set('/r', 'a'))];
+    if (hasMoved) script.state(1, 'dialling');
+    script.change(20, 'dataChanged', '/r', 'a').answer(1, before, 19, {}, ErrorCode.READOVERTAKEN).answer(1, write, 20);
+    expect(script.broken).toEqual(broken);
+  });
+
+  test.each([
+    [true, []],
+    [false, ['watches']],
+  ])("a read's one-shot watch may report a later change than the first only if the read was resent (%p)", (hasMoved, broken) => {
+    const script = new Script().withRoot().open(2, 2);
+    const [before, write] = [script.call(1, read('/r', true)), script.call(1, set('/r', 'a'))];
+    if (hasMoved) script.state(1, 'dialling');
+    script.change(20, 'dataChanged', '/r', 'a').change(21, 'dataChanged', '/r', 'b').done(2, set('/r', 'b'), 21);
+    script.answer(1, before, 19).event(1, before, 21, 'dataChanged', '/r').answer(1, write, 20);
+    expect(script.broken).toEqual(broken);
+  });
+
   const remove: Operation = { type: 'delete', path: '/r', version: null };
   const newStat = { mzxid: 21, pzxid: 10 } as Stat;
   test.each<[string, Operation, Operation, Outcome, number, Rule[]]>([

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { isValidCredential } from './credentials';
 import { describe, isWrite, type Call, type History, type Write } from './history';
-import { readsOvertakenBy } from './later-writes';
+import { mayFailAsOvertaken, readsOvertakenBy } from './later-writes';
 import { Model, type Caller, type ModelChange, type ModelResponse } from './model';
 import { difference, writeStatusOf, isAnsweredRead } from './outcome';
 import { pageDifference } from './page';
@@ -128,6 +128,7 @@ class Replay {
     if (operation.type === 'addWatch' || operation.type === 'removeWatches' || operation.type === 'checkWatches') return;
     const caller = this.callerOf(call);
     const expected = this.model.read(operation, caller);
+    if (call.answer?.code === ErrorCode.READOVERTAKEN && mayFailAsOvertaken(this.history, call, expected)) return;
     const recorded = call.answer?.outcome ?? {};
     const differs = (): string | null =>
       operation.type === 'getChildren' && (operation.pageSize !== undefined || recorded.entries !== undefined)

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { describe, type Call, type ClientHistory, type EventType, type History, type OperationOf } from '../history';
+import { writesAheadOf } from '../later-writes';
 import type { ModelChange } from '../model';
 import { writeStatusOf } from '../outcome';
 import { removalOf } from '../watchers';
@@ -125,8 +126,9 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   if (shown?.answer !== null && shown !== null && shown.answer.position < event.position)
     return `${show(event)} arrived after the response to ${describe(shown)}`;
   // If the client reconnected, the event's type and zxid may differ from the original change, because the new replica derives the event
-  // from the znode's current state.
-  const hasMoved = client.states.some(({ position }) => position > answer.position && position < event.position);
+  // from the znode's current state. An overtaken read is answered as of a position before its reconnect.
+  const hasMoved =
+    client.states.some(({ position }) => position > answer.position && position < event.position) || writesAheadOf(client, call).length > 0;
   const isDue = hasMoved
     ? event.path === due.path && event.zxid >= due.zxid
     : event.path === due.path && event.zxid === due.zxid && event.event === due.event;
