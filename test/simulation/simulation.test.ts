@@ -44,6 +44,13 @@ describe("P13: the delay of the leader's messages grows", () => {
   ])('%s', expectNoViolation, 60_000);
 });
 
+// Known fault: the follower reports the heartbeat again when it returns, which restarts the timeout.
+test.failing(
+  "a dead client's session expires in time if its follower lost the confirmation of its last heartbeat",
+  async () => expect((await runSeeds('timeliness', [5_180], { jobs: 1 })).violations).toEqual([]),
+  60_000,
+);
+
 describe('the simulation', () => {
   it('produces an identical trace for the same seed', async () => {
     const trace = (): Promise<{ stdout: string }> =>
