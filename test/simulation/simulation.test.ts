@@ -26,10 +26,10 @@ test(`runs ${SEEDS} seeds starting at ${from} with no violations and full covera
   expect(summary.seeds).toBe(SEEDS);
 }, 600_000);
 
-describe("P13: the delay of the leader's messages grows", () => {
-  const expectNoViolation = async (_: string, seed: number): Promise<void> =>
-    expect((await runSeeds('timeliness', [seed], { jobs: 1 })).violations).toEqual([]);
+const expectNoViolation = async (_: string, seed: number): Promise<void> =>
+  expect((await runSeeds('timeliness', [seed], { jobs: 1 })).violations).toEqual([]);
 
+describe("P13: the delay of the leader's messages grows", () => {
   test.each([
     ["the leader's own clients do not wait until it learns of its successor", 2_008_145],
     ["a follower's late writes do not delay the detection", 2_084_529],
@@ -45,9 +45,9 @@ describe("P13: the delay of the leader's messages grows", () => {
 });
 
 // Known fault: the follower reports the heartbeat again when it returns, which restarts the timeout.
-test.failing(
-  "a dead client's session expires in time if its follower lost the confirmation of its last heartbeat",
-  async () => expect((await runSeeds('timeliness', [5_180], { jobs: 1 })).violations).toEqual([]),
+test.failing.each([["a dead client's session expires in time if its follower lost the confirmation of its last heartbeat", 5_180]])(
+  '%s',
+  expectNoViolation,
   60_000,
 );
 
