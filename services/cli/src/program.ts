@@ -1,12 +1,11 @@
 import { startUsage } from '@grove/local-cluster/dist/start-options';
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Help } from 'commander';
 import { addAccessCommands } from './commands/access/access-commands';
 import { addAclCommands } from './commands/acl/acl-commands';
 import { addBackupCommands } from './commands/backup/backup-commands';
 import { addCopyCommands } from './commands/copy/copy-commands';
 import { lazily, type Environment, type ToAction } from './commands/declaration';
 import { addGlobalOptions } from './commands/global-options';
-import { formatHelp } from './commands/help-layout';
 import { addHistoryCommands } from './commands/history/history-commands';
 import { addMemberCommands } from './commands/member/member-commands';
 import { addMigrateCommands } from './commands/migrate/migrate-commands';
@@ -208,4 +207,20 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
 
 function descendantsOf(command: Command): Command[] {
   return command.commands.flatMap((each) => [each, ...descendantsOf(each)]);
+}
+
+/** Formats help like Commander, but lists the subcommands before the options. */
+function formatHelp(command: Command, help: Help): string {
+  const withoutOptions = Object.create(help, { visibleOptions: { value: () => [] } }) as Help;
+  const width = help.padWidth(command, help);
+  const defaultHeading = command.parent === null ? 'Global options:' : 'Options:';
+  const groups = help.groupItems([...command.options], help.visibleOptions(command), (option) => option.helpGroupHeading ?? defaultHeading);
+  const optionLines = [...groups].flatMap(([heading, options]) =>
+    help.formatItemList(
+      heading,
+      options.map((option) => help.formatItem(help.optionTerm(option), width, help.optionDescription(option), help)),
+      help,
+    ),
+  );
+  return [Help.prototype.formatHelp.call(withoutOptions, command, withoutOptions), ...optionLines].join('\n');
 }

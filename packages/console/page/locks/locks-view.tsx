@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { readStored, writeStored } from '../browser-storage';
 import { ErrorNote } from '../components';
 import { countText } from '../count-text';
 import { formatCount } from '../human';
@@ -7,11 +8,12 @@ import { go, hashOf } from '../route';
 import { PathText } from '../user-text';
 import { LockQueue } from './lock-queue';
 import { LockTable } from './lock-table';
-import { recentLocks, rememberLock } from './recent-locks';
 import { useLocks } from './use-locks';
 
 /** The number of locks that are listed at first, and that each click on the button adds. */
 const LOCKS_PER_STEP = 200;
+const RECENT_LOCKS_KEY = 'grove-recent-locks';
+const RECENT_LOCKS_MAX = 6;
 
 /** The Locks view. It lists all locks, or, if `subpath` is set, shows the queue of that lock and lists the locks below it. */
 export function LocksView({ subpath }: { readonly subpath: string }): JSX.Element {
@@ -110,4 +112,18 @@ function LocksAt({ path }: { readonly path: string }): JSX.Element {
 /** Normalizes the leading and trailing slashes of a path that the user entered. */
 function normalizePath(text: string): string {
   return text === '' ? '' : `/${text.replace(/^\/+|\/+$/g, '')}`;
+}
+
+/** Returns the lock paths viewed in this browser, most recent first. */
+function recentLocks(): readonly string[] {
+  try {
+    const kept: unknown = JSON.parse(readStored(RECENT_LOCKS_KEY) ?? '[]');
+    return Array.isArray(kept) ? kept.filter((path) => typeof path === 'string') : [];
+  } catch {
+    return [];
+  }
+}
+
+function rememberLock(path: string): void {
+  writeStored(RECENT_LOCKS_KEY, JSON.stringify([path, ...recentLocks().filter((other) => other !== path)].slice(0, RECENT_LOCKS_MAX)));
 }
