@@ -57,7 +57,7 @@ describe('the nightly backup', () => {
     );
     const digest = replica?.env?.find(({ name }) => name === 'GROVE_SUPERUSER_DIGEST');
     expect(env.get('GROVE_AUTH')?.valueFrom?.secretKeyRef?.name).toBe(digest?.valueFrom?.secretKeyRef?.name);
-    const sources = ['program.ts', 'client/context.ts', 'commands/global-options.ts']
+    const sources = ['program.ts', 'commands/global-options.ts']
       .map((file) => readFileSync(join(repositoryRoot, 'services', 'cli', 'src', file), 'utf8'))
       .join('');
     for (const name of env.keys()) expect(sources).toContain(name);

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { longRunningOptions, newContext, passwordsOf, type Context } from './context';
+import { longRunningOptions, passwordsOf, type Context } from './context';
 import type { Terminal } from '../output/terminal';
+import { newContext } from './parse-options';
 
 const directory = mkdtempSync(join(tmpdir(), 'grove-auth-'));
 const authFile = join(directory, 'auth');

@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { CliError, usageError } from '../errors/cli-error';
-import { withClient, type Context } from './context';
+import type { Context } from './context';
+import { withClient } from './session';
 
 /** Returns the command that helps with a failed query. The server's message has every other remedy. */
 function hintOf({ code, causeName }: GroveError): string | undefined {

@@ -1,6 +1,6 @@
 import * as migration from '@grove/migration/dist/operator-error';
 import { CliError } from '../errors/cli-error';
-import { Interrupted } from './context';
+import { Interrupted } from '../output/interrupt';
 
 /** Converts an expected failure of packages/migration to the CLI's error, which has an exit code. Returns other errors unchanged. */
 export function asCliError(error: unknown): unknown {

@@ -1,6 +1,7 @@
 import { ErrorCode, type GroveClient } from '@grove/client';
 import { CliError, hasCode } from '../errors/cli-error';
-import { withClient, type Context } from './context';
+import type { Context } from './context';
+import { withClient } from './session';
 
 const CHECK_TIMEOUT_MS = 2_000;
 

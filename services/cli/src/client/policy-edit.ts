@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
-import { withClient, type Context } from './context';
+import type { Context } from './context';
 import { LOGIN_HINT, CliError } from '../errors/cli-error';
+import { withClient } from './session';
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],

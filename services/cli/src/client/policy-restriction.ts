@@ -2,8 +2,9 @@ import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { liftedDenialError } from '@grove/subtree/dist/denials';
 import { POLICY_PATH } from '@grove/wire';
 import { CliError, hasCode } from '../errors/cli-error';
-import { withWholeTree, type Context } from './context';
+import type { Context } from './context';
 import { retryThrottled } from './retry-throttled';
+import { withWholeTree } from './session';
 
 /**
  * Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals whether the policy actually

@@ -11,7 +11,8 @@ import {
 } from '@grove/client';
 import { Cluster, SubtreeError, type Answer, type Connection, type Request } from '@grove/subtree';
 import { isReservedIn } from './chroot';
-import { passwordsOf, withClient, type Context } from './context';
+import { passwordsOf, type Context } from './context';
+import { withClient } from './session';
 
 /** Enough to fill the session's batches, and below its limit on outstanding requests. */
 const CONCURRENCY = 128;

@@ -11,9 +11,10 @@ import {
 import { isUnchangedSince } from '@grove/subtree/dist/paths';
 import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';
-import { withClient, type Context } from './context';
+import type { Context } from './context';
 import { withHistory } from './history-client';
 import { warnIfPartial } from './policy-restriction';
+import { withClient } from './session';
 
 interface Page {
   readonly children: readonly { readonly name: string; readonly stat: Stat | null }[];

@@ -1,5 +1,6 @@
 import { withoutChroot } from '../client/chroot';
-import type { Context, GlobalOptions } from '../client/context';
+import type { Context } from '../client/context';
+import type { GlobalOptions } from '../client/parse-options';
 import { usageError } from '../errors/cli-error';
 
 /**

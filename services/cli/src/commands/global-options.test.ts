@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { newContext, type GlobalOptions } from '../client/context';
+import { newContext, type GlobalOptions } from '../client/parse-options';
 import type { Terminal } from '../output/terminal';
 import type { Environment } from './declaration';
 import { addGlobalOptions } from './global-options';

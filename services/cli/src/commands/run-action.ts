@@ -1,13 +1,15 @@
 import type { Command } from 'commander';
 import { explainForCommand, withFileRemedy } from '../client/command-remedies';
 import { explainFailedCall, explainSessionless } from '../client/connection-error';
-import { Interrupted, newContext, type Context, type GlobalOptions } from '../client/context';
+import type { Context } from '../client/context';
 import { explainMissingChroot } from '../client/missing-chroot';
+import { newContext, type GlobalOptions } from '../client/parse-options';
 import { resolveCluster } from '../client/resolve-cluster';
 import { awaitCluster, isSessionless } from '../diagnostics/await-cluster';
 import { CliError, formatErrorLines } from '../errors/cli-error';
 import { fullName } from '../errors/usage-hints';
 import { checkIdentityArguments } from '../input/identity-mistakes';
+import { Interrupted } from '../output/interrupt';
 import { colored } from '../output/piece';
 import { screenOf } from '../output/screen';
 import type { Terminal } from '../output/terminal';

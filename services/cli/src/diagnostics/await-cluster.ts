@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { status } from '@grove/client';
+import { reportingDelay } from '../client/session';
+import { unlessInterrupted } from '../output/interrupt';
 import { PROBE_TIMEOUT_MS } from './probe';
 import { describeMistakes } from '../client/connection-error';
-import { reportingDelay, unlessInterrupted, type Context } from '../client/context';
+import type { Context } from '../client/context';
 
 const RETRY_MS = 250;
 /** The time that a command gets after the wait has used up --timeout. */

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, terminateSession } from '@grove/client';
 import { inParallel } from '@grove/subtree';
+import { unlessInterrupted } from '../output/interrupt';
 import { probeAllReplicas } from './probe-replicas';
 import { CliError, hasCode } from '../errors/cli-error';
-import { unlessInterrupted, type Context } from '../client/context';
+import type { Context } from '../client/context';
 
 const CLOSE_TIMEOUT_MS = 5_000;
 const CONCURRENT_CLOSES = 16;

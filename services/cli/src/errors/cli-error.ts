@@ -17,6 +17,15 @@ export function usageError(message: string): CliError {
   return new CliError(message, 2);
 }
 
+/** Runs `read`, and reports its failure as a usage error. */
+export function asUsageError<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw usageError(formatError(error));
+  }
+}
+
 /** Returns true if the error is a GroveError with one of the codes. */
 export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof GroveError && codes.includes(error.code);

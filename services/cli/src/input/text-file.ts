@@ -1,6 +1,16 @@
+import { readFileSync } from 'node:fs';
 import { normalizePem } from '@grove/client';
 import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
-import { formatError, usageError } from '../errors/cli-error';
+import { asUsageError, formatError, usageError } from '../errors/cli-error';
+
+/** Reads the file given to a command-line option. `option` names the option in errors. */
+export function bytesOfFile(option: string, file: string): Uint8Array {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw usageError(`${option}: ${formatError(error)}`);
+  }
+}
 
 /** Decodes a text file. `label` describes the file in error messages. */
 export function textOfFile(bytes: Uint8Array, label: string): string {
@@ -11,9 +21,5 @@ export function textOfFile(bytes: Uint8Array, label: string): string {
 
 /** Normalizes the encoding, line endings and indentation of a PEM file. */
 export function pemOfFile(bytes: Uint8Array, label: string): Uint8Array {
-  try {
-    return normalizePem(bytes, label);
-  } catch (error) {
-    throw usageError(formatError(error));
-  }
+  return asUsageError(() => normalizePem(bytes, label));
 }

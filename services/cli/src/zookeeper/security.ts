@@ -6,9 +6,8 @@ import { digestMd5 } from '@grove/migration/dist/zookeeper-client/digest-md5';
 import { gssapi } from '@grove/migration/dist/zookeeper-client/gssapi';
 import type { SaslMechanism } from '@grove/migration/dist/zookeeper-client/sasl';
 import { parseAuth, readAuthFile } from '@grove/client/dist/credential-files';
-import { asUsageError, bytesOfFile } from '../client/context';
-import { formatError, usageError } from '../errors/cli-error';
-import { pemOfFile, textOfFile } from '../input/text-file';
+import { asUsageError, formatError, usageError } from '../errors/cli-error';
+import { bytesOfFile, pemOfFile, textOfFile } from '../input/text-file';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';
 
 /** The values of the `--from-*` or `--to-*` options, without that prefix. */

@@ -1,7 +1,8 @@
 import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy } from '@grove/client';
 import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
-import { bytesOfFile, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
+import { bytesOfFile } from '../../input/text-file';
 import { json, table } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
 import { editPolicy, editRules, withPolicy } from '../../client/policy-edit';

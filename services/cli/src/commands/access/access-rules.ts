@@ -1,7 +1,9 @@
 import { ADMIN_ROLE, identityMistake, rightNames, type AccessRule, type RightName } from '@grove/wire';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { editPolicy, editRules } from '../../client/policy-edit';
+import { withClient } from '../../client/session';
 import { CliError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { commandLine } from '../../output/command-line';
 
 type Effect = 'allow' | 'deny';

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser, type GroveClient } from '@grove/client';
-import { bytesOfFile, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
 import { editPolicy, withPolicy } from '../../client/policy-edit';
-import { textOfFile } from '../../input/text-file';
+import { bytesOfFile, textOfFile } from '../../input/text-file';
 
 const PASSWORD_LENGTH_MIN = 16;
 

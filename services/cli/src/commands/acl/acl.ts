@@ -1,9 +1,11 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { withClient } from '../../client/session';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withReader, type AtOption } from '../../client/znode-reader';
 import { CliError, hasCode } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, statTable, table } from '../../output/format';
 import { locksOut } from './lockout';
 import { walkTree } from '../../client/walk-tree';

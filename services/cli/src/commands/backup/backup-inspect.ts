@@ -2,8 +2,9 @@ import type { BackupHeader, SavedState, StateSizes, SubtreeSize } from '@grove/b
 import { isReserved } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import { formatAcl } from '../../input/acl-text';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, jsonData, megabytes, statTable, table } from '../../output/format';
 import type { SourceOptions } from './continuous-source';
 import { backupPackage, loadBackup } from './load-backup';

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Catalog, Period, Point } from '@grove/continuous-backup';
+import { interruptSignal, unlessInterrupted } from '../../output/interrupt';
 import { incompleteBackup, openBackupStream, printSummary } from './backup-stream';
 import {
   continuousPackage,
@@ -11,7 +12,7 @@ import {
   type SourceOptions,
 } from './continuous-source';
 import { loadIntact } from './load-backup';
-import { interruptSignal, unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { plural } from '../../output/plural';

@@ -16,10 +16,11 @@ import {
   type Znode,
 } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
+import { checkPath } from '../../input/znode-path';
 import type { SourceOptions } from './continuous-source';
 import { loadBackup } from './load-backup';
 import { skipLostNumbers } from './sequence-skip';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { checkDenials } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';

@@ -2,8 +2,9 @@ import { statSync } from 'node:fs';
 import type * as ContinuousBackup from '@grove/continuous-backup';
 import type { BackupReader, Catalog, PastState, S3Options } from '@grove/continuous-backup';
 import { cleanSetting } from '@grove/wire';
-import { Interrupted, unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
+import { Interrupted, unlessInterrupted } from '../../output/interrupt';
 import { isoTime } from '../../output/times';
 
 /** Reads a continuous backup, which needs no cluster. */

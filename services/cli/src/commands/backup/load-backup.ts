@@ -1,7 +1,8 @@
 import type * as Backup from '@grove/backup';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { megabytes } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { Progress } from '../../output/progress';
 import { isContinuous, readMoment, type SourceOptions } from './continuous-source';
 

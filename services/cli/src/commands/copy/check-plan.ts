@@ -2,8 +2,9 @@
 import { ErrorCode, type GroveClient } from '@grove/client';
 import { SubtreeError, batchesOf, checkDeletable, deletePart, relativePath, type Cluster, type Part } from '@grove/subtree';
 import { fullPath } from '../../client/chroot';
-import { withWholeTree, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { retryThrottled } from '../../client/retry-throttled';
+import { withWholeTree } from '../../client/session';
 import { hasCode } from '../../errors/cli-error';
 import { isChange, type ImportPlan } from './import-plan';
 

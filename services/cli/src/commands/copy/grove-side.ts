@@ -8,9 +8,10 @@ import {
   type Znode,
 } from '@grove/migration/dist/mirror/side';
 import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
+import { withWholeTree } from '../../client/session';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
 import { fullPath, isReservedIn } from '../../client/chroot';
-import { clientOptions, withWholeTree, type Context } from '../../client/context';
+import { clientOptions, type Context } from '../../client/context';
 import { isRestrictedByPolicy, mayHideZnodes } from '../../client/policy-restriction';
 import { CliError, hasCode } from '../../errors/cli-error';
 import { retryThrottled } from '../../client/retry-throttled';

@@ -8,10 +8,11 @@ import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/a
 import { absolutePath } from '@grove/subtree';
 import { parseAcl } from '../../input/acl-text';
 import { isReservedIn, withoutChroot } from '../../client/chroot';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
 import { CliError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { plural } from '../../output/plural';
 import { Progress } from '../../output/progress';
 import { parseZooKeeperAddress } from '../../zookeeper/address';

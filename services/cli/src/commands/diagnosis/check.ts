@@ -11,11 +11,12 @@ import {
   type ClusterOverview,
   type ProbedReplica,
 } from '@grove/diagnosis';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
 import { probeAgain, probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { CliError, LOGIN_HINT } from '../../errors/cli-error';
 import { json } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { colored, type Piece } from '../../output/piece';
 
 const POLL_INTERVAL_MS = 100;

@@ -1,9 +1,10 @@
 import type { ProbedReplica } from '@grove/diagnosis';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { callProbed } from '../../diagnostics/replica-calls';
 import { CliError } from '../../errors/cli-error';
 import { json } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 
 /** Timeout for a leadership transfer, long enough for the new leader to catch up and win the election. */
 const TRANSFER_MS = 10_000;

@@ -1,11 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { ErrorCode, readPolicy, type GroveClient } from '@grove/client';
 import { withoutChroot } from '../../client/chroot';
+import { withClient } from '../../client/session';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
-import { unlessInterrupted, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { policyUserOf, sessionsOfUser } from '../../diagnostics/sessions-of-user';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { changeUser } from '../access/access-users';
 import { everySession } from './sessions';
 

@@ -1,13 +1,15 @@
 import type { KnownSession, ProbedReplica } from '@grove/diagnosis';
 import { fullPath, pathInChroot } from '../../client/chroot';
-import { checkPath, unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { replicaLabel } from '../../diagnostics/replica-label';
 import { CliError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, table } from '../../output/format';
 import { knownSessions, type KnownSessions } from '../../diagnostics/list-sessions';
 import { sessionsOfUser } from '../../diagnostics/sessions-of-user';
+import { unlessInterrupted } from '../../output/interrupt';
 import { requireSuperuser } from './check';
 
 /** Number of ephemeral znode paths shown for each session in table output. JSON output has up to 100 paths per session. */

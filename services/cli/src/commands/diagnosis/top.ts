@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Traffic } from '@grove/client';
 import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate } from '@grove/diagnosis';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { probeFailureOf, probeOptions } from '../../diagnostics/probe';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
@@ -9,6 +9,7 @@ import { callProbed } from '../../diagnostics/replica-calls';
 import { replicaLabel } from '../../diagnostics/replica-label';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { dateAndTime } from '../../output/times';
 import { requireSuperuser } from './check';
 

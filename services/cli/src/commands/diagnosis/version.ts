@@ -1,10 +1,11 @@
 import { describeMistakes } from '../../client/connection-error';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { chooseEndpoints } from '../../client/resolve-cluster';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { replicaLabel } from '../../diagnostics/replica-label';
 import { CliError, formatError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { version } from '../../version';
 
 /** Response timeout per replica. It is short, because the command is also used without a cluster. */

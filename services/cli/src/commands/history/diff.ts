@@ -1,8 +1,9 @@
 import { ErrorCode, GroveError, type GroveClient, type HistoryMoment, type ZnodeDifference } from '@grove/client';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { resolvedText } from '../../output/moments';
 import { colored } from '../../output/piece';

@@ -7,10 +7,11 @@ import {
   type HistoryMoment,
   type ZnodeChange,
 } from '@grove/client';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { CliError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { momentText, outputTimeFormat, pointText } from '../../output/moments';
 import { colored } from '../../output/piece';

@@ -1,12 +1,13 @@
 import { ErrorCode, type GroveClient, type HistoryMoment, type RestoreOptions, type RestoreResult } from '@grove/client';
 import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
 import { isReservedIn } from '../../client/chroot';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { suggestedCommand } from '../../client/suggested-command';
 import { hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
+import { checkPath } from '../../input/znode-path';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { json } from '../../output/format';
 import { outputTimeFormat, resolvedText } from '../../output/moments';

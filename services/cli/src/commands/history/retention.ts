@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, historyInfo, type HistoryInfo } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { probeFailureOf, probeOptions } from '../../diagnostics/probe';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
@@ -10,6 +10,7 @@ import { replicaLabel } from '../../diagnostics/replica-label';
 import { hasCode, usageError } from '../../errors/cli-error';
 import { duration } from '../../locks/lock-queue';
 import { json, megabytes, table } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 import { outputTimeFormat, pointText, type TimeFormat } from '../../output/moments';
 import { colored } from '../../output/piece';
 import { confirm } from './confirm';

@@ -1,6 +1,8 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
+import { withClient } from '../../client/session';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
+import { checkPath } from '../../input/znode-path';
 import { json, table } from '../../output/format';
 import { HolderClients } from '../../locks/holder-clients';
 import { duration, readQueue, shownName, type QueueEntry } from '../../locks/lock-queue';

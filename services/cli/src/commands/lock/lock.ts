@@ -2,12 +2,14 @@ import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '@grove/client';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath, firstConnectionMs, type Context } from '../../client/context';
+import { firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { recipesPackage } from '../../locks/load-recipes';
 import { duration, readQueue, shownName } from '../../locks/lock-queue';
 import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
 import { runCommand } from '../../locks/run-command';
+import { Interrupted } from '../../output/interrupt';
 
 /** Implements `grove lock` and `grove elect`. */
 

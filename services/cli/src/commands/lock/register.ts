@@ -1,8 +1,10 @@
-import { checkPath, firstConnectionMs, interruptSignal, unlessInterrupted, type Context } from '../../client/context';
+import { firstConnectionMs, type Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { commandOptions, openRecipes } from '../../locks/recipe-session';
 import { STOP_SIGNALS, runCommand } from '../../locks/run-command';
 import { ServiceInstance } from '../../locks/service-instance';
+import { interruptSignal, unlessInterrupted } from '../../output/interrupt';
 
 export interface RegisterOptions {
   readonly check?: string;

@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, initializeCluster, status, type ReplicaStatus } from '@grove/client';
 import { describeMistakes } from '../../client/connection-error';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
 import { CliError, formatError, hasCode } from '../../errors/cli-error';
 import { json } from '../../output/format';
+import { unlessInterrupted } from '../../output/interrupt';
 
 const RETRY_MS = 100;
 

@@ -1,6 +1,7 @@
 import type { MigrationContext } from '@grove/migration';
-import { withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
+import { withClient } from '../../client/session';
 import { knownSessions } from '../../diagnostics/list-sessions';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { formatError } from '../../errors/cli-error';

@@ -9,9 +9,10 @@ import {
   type SourceOptions,
 } from '@grove/migration';
 import { explainFailedCall } from '../../client/connection-error';
-import { Interrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { asCliError } from '../../client/migration-failure';
 import { CliError, formatError } from '../../errors/cli-error';
+import { Interrupted } from '../../output/interrupt';
 import { colored } from '../../output/piece';
 import { withMigration } from './migration-context';
 

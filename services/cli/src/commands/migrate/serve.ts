@@ -1,6 +1,7 @@
 import { serveFiles } from '@grove/migration';
-import { unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
+import { unlessInterrupted } from '../../output/interrupt';
 
 /** Implements `grove migrate serve`. */
 export async function serve({ terminal }: Context, options: { readonly writable?: boolean }): Promise<void> {

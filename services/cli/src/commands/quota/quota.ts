@@ -1,7 +1,9 @@
 import { ErrorCode, type QuotaUse } from '@grove/client';
 import { KEEP_LIMIT, type Quota } from '@grove/wire';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
+import { withClient } from '../../client/session';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, table } from '../../output/format';
 
 /** Implements the `grove quota` subcommands. A quota covers a subtree, including its root. */

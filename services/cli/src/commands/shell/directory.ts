@@ -1,6 +1,8 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
+import { withClient } from '../../client/session';
 import { CliError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json } from '../../output/format';
 import type { WorkingDirectory } from './working-directory';
 

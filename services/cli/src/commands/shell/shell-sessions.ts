@@ -1,7 +1,9 @@
 import type { GroveClient, SessionState } from '@grove/client';
-import { openSession, unlessInterrupted, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { EarlierWrites } from '../../client/earlier-writes';
+import { openSession } from '../../client/session';
 import { CliError } from '../../errors/cli-error';
+import { unlessInterrupted } from '../../output/interrupt';
 
 const CLOSE_TIMEOUT_MS = 2_000;
 

@@ -15,12 +15,14 @@ import {
 import { parentOf } from '@grove/wire';
 import { explainFailedCall } from '../../client/connection-error';
 import { isReservedIn } from '../../client/chroot';
-import { Interrupted, checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { checkDenials, requireVisibleSubtree } from '../../client/policy-restriction';
 import { withCluster } from '../../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { parseAcl } from '../../input/acl-text';
+import { checkPath } from '../../input/znode-path';
 import { json } from '../../output/format';
+import { Interrupted } from '../../output/interrupt';
 import { pathList } from '../../output/path-lists';
 import { Progress } from '../../output/progress';
 

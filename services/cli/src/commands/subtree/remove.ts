@@ -1,10 +1,12 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
 import { fullPath, isReservedIn } from '../../client/chroot';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { deleteSubtree } from '../../client/delete-subtree';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
+import { withClient } from '../../client/session';
 import { UndoHint } from '../../client/undo-hint';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';

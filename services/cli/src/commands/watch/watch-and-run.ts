@@ -1,13 +1,15 @@
 import { closeSync, fstatSync, writeSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Cache, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath, firstConnectionMs, type Context } from '../../client/context';
+import { firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { ChangeFlag } from '../../locks/change-flag';
 import { openInputFile } from '../../locks/input-file';
 import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
 import { CONTROL_SIGNALS, FORWARDED_SIGNALS, STOP_SIGNALS, runCommand } from '../../locks/run-command';
 import { jsonData } from '../../output/format';
+import { Interrupted } from '../../output/interrupt';
 import type { WatchCommandOptions } from './watch';
 
 const RETRY_MS_MIN = 1_000;

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, watchStream, type WatchEvent, type WatchStream } from '@grove/client';
-import { checkPath, longRunningOptions, type Context } from '../../client/context';
+import { longRunningOptions, type Context } from '../../client/context';
 import { CliError, formatError, hasCode } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { jsonData, megabytes, table } from '../../output/format';
 import { colored, textOf } from '../../output/piece';
 import { clockTime } from '../../output/times';

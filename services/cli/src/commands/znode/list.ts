@@ -1,6 +1,7 @@
 import type { Stat } from '@grove/client';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { withReader, type AtOption, type ZnodeReader } from '../../client/znode-reader';
+import { checkPath } from '../../input/znode-path';
 import { json, statTable, table } from '../../output/format';
 import type { Piece } from '../../output/piece';
 import { Progress } from '../../output/progress';

@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { MultiError, type MultiPart, type MultiPartResult } from '@grove/client';
 import { errorName } from '@grove/wire';
+import { withClient } from '../../client/session';
 import { formatAcl, parseAcl } from '../../input/acl-text';
 import { checkIdentities } from '../../input/identity-mistakes';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, jsonData } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
 import { checkFields } from '../../input/multi-fields';

@@ -1,5 +1,7 @@
 import { ErrorCode } from '@grove/client';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
+import { withClient } from '../../client/session';
+import { checkPath } from '../../input/znode-path';
 import { json, table } from '../../output/format';
 import { warnIfPartial } from '../../client/policy-restriction';
 import { hasCode } from '../../errors/cli-error';

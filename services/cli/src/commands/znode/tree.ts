@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import { batchesOf } from '@grove/subtree';
-import { checkPath, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
 import { childPages, type ListedZnode } from '../../client/child-pages';
 import { withReader, type AtOption, type ZnodeReader } from '../../client/znode-reader';
 import { hasCode } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { escapeControlsInLine, textOfBytes } from '../../output/escape-controls';
 import { jsonData } from '../../output/format';
 

@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { ErrorCode, GroveError, type CreateOptions, type GroveClient, type VersionOption } from '@grove/client';
-import { checkPath, withClient, type Context } from '../../client/context';
+import type { Context } from '../../client/context';
+import { withClient } from '../../client/session';
 import { withReader, type AtOption } from '../../client/znode-reader';
 import { parseAcl } from '../../input/acl-text';
 import { CliError, usageError } from '../../errors/cli-error';
+import { checkPath } from '../../input/znode-path';
 import { json, jsonData, statTable } from '../../output/format';
 
 /** Implements the subcommands that operate on a single znode. */
