@@ -15,7 +15,7 @@ import { BackupFeed } from './administration/backup-feed';
 import { Diagnosis } from './administration/diagnosis';
 import { admitHistoryCall } from './administration/history-calls';
 import { EMPTY_INSPECTION, inspect, type Inspection } from './administration/inspection';
-import { transferLeadership } from './administration/leader-transfer';
+import { transferLeadership, transferLeadershipAtShutdown } from './administration/leader-transfer';
 import { purgeHistory } from './administration/purge-call';
 import { DISK_FULL, memberStatus, startingStatus } from './administration/status';
 import type {
@@ -38,7 +38,7 @@ import type {
 } from './api';
 import { SessionConnection } from './connections/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
-import { statusByClusterIdentity, statusByLineage } from './consensus/lineage';
+import { ForeignPeers } from './consensus/foreign-peers';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
 import { PeerProcesses } from './consensus/peer-processes';
 import { RollbackDetector } from './consensus/rollback-detector';
@@ -51,10 +51,6 @@ import { failedAnswer } from './responses/failed-answer';
 import { Snapshots } from './snapshots/snapshots';
 import { recover, type Recovered } from './startup/startup';
 import { UpgradeGate, storedLevel } from './startup/upgrade-gate';
-
-/** Maximum wait for a leadership transfer during graceful shutdown. */
-const HANDOVER_MS_MAX = 1000;
-const HANDOVER_POLL_MS = 10;
 
 const NOT_JOINED = 'this replica has not joined a cluster yet';
 const BELOW_LEVEL = 'this replica has not caught up with its cluster yet';
@@ -72,13 +68,7 @@ export class Engine implements EngineApi {
   private readonly processes: PeerProcesses;
   private readonly rollbackDetector = new RollbackDetector();
   private readonly ownStatus: OwnStatusMonitor;
-  /**
-   * Incarnations (data directory IDs) of replicas that belong to another cluster but have connected with the ID of a member of this
-   * cluster.
-   */
-  private readonly foreignIncarnations = new Set<string>();
-  /** The processes that connected before this replica belonged to a cluster, by incarnation. */
-  private readonly earlyDialers = new Map<string, PeerIdentity>();
+  private readonly foreignPeers = new ForeignPeers(this);
   private readonly importListeners = new Set<() => void>();
   private imported = { finishedZxid: 0, ids: new Map<number, bigint>() };
   private recovered: Recovered | null = null;
@@ -162,9 +152,7 @@ export class Engine implements EngineApi {
     this.context = context;
     // Release the log blocks that were read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
-    const hasForeignPeers = [...this.earlyDialers.values()].filter((dialer) => this.rejectIfForeign(dialer) !== null).length > 0;
-    this.earlyDialers.clear();
-    if (!hasForeignPeers) return;
+    if (!this.foreignPeers.rejectEarlyDialers()) return;
     // Another cluster has accepted this process while it had no cluster. Introduce it again.
     ports.transport.setPeers([]);
     context.live.connectPeers();
@@ -197,8 +185,8 @@ export class Engine implements EngineApi {
   }
 
   onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void {
-    if (this.context === null) this.earlyDialers.set(dialer.incarnation, dialer);
-    const rejection = this.rejectIfForeign(dialer);
+    if (this.context === null) this.foreignPeers.addEarlyDialer(dialer);
+    const rejection = this.foreignPeers.rejectIfForeign(dialer);
     if (rejection !== null) {
       done(rejection);
       return;
@@ -207,16 +195,8 @@ export class Engine implements EngineApi {
     this.processes.verify(from, dialer, done);
   }
 
-  /** Drops all further messages of a process that belongs to another cluster, and returns its status. Returns null for other processes. */
-  private rejectIfForeign(dialer: PeerIdentity): PeerStatus | null {
-    const status = statusByLineage(this.lineage, this.clusterId, dialer) ?? statusByClusterIdentity(this.clusterIdentity, dialer);
-    if (status !== null) this.foreignIncarnations.add(dialer.incarnation);
-    else if (dialer.clusterIdentity !== undefined) this.foreignIncarnations.delete(dialer.incarnation);
-    return status;
-  }
-
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation = '', process = ''): void {
-    if (this.foreignIncarnations.has(incarnation)) return;
+    if (this.foreignPeers.has(incarnation)) return;
     if (this.context !== null) {
       if (this.processes.isAccepted(from, process)) this.context.inbox.take(from, channel, bytes, incarnation);
       else if (channel === 'control') this.context.inbox.takeUnverified(from, bytes, incarnation);
@@ -331,9 +311,8 @@ export class Engine implements EngineApi {
   }
 
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void {
-    const context = this.serving;
-    if (context === null) done(this.unavailable());
-    else admitHistoryCall(context, call, () => (this.serving === null ? this.unavailable() : null), done);
+    const context = this.orFail(this.serving, done);
+    if (context !== null) admitHistoryCall(context, call, () => (this.serving === null ? this.unavailable() : null), done);
   }
 
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void {
@@ -341,10 +320,9 @@ export class Engine implements EngineApi {
   }
 
   changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void {
-    const context = this.serving;
+    const context = this.orFail(this.serving, done);
     context?.periodicTasks.activate();
-    if (context === null) done(this.unavailable());
-    else context.membership.change(call, change, done);
+    context?.membership.change(call, change, done);
   }
 
   /** The context, or null while this replica cannot serve clients. */
@@ -410,9 +388,8 @@ export class Engine implements EngineApi {
   }
 
   purgeHistory(call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const context = this.serving;
-    if (context === null) done(this.unavailable());
-    else purgeHistory(context, call, done);
+    const context = this.orFail(this.serving, done);
+    if (context !== null) purgeHistory(context, call, done);
   }
 
   // Import from ZooKeeper.
@@ -520,23 +497,11 @@ export class Engine implements EngineApi {
       return;
     }
     context.reporter.isRetiring = true;
-    const finish = (): void => {
+    transferLeadershipAtShutdown(context, () => {
       context.eviction.endAll(SHUTTING_DOWN);
       context.savedSnapshots.endAll(SHUTTING_DOWN);
       done();
-    };
-    if (context.raft.role !== 'leader' || context.voters.length < 2) {
-      finish();
-      return;
-    }
-    const deadlineMs = this.ports.clock.nowMs() + HANDOVER_MS_MAX;
-    context.step({ type: 'transferLeadership', to: context.preference.successorAtShutdown(this.ports.clock.nowMs()) });
-    const poll = (): void => {
-      const known = context.leader.id;
-      if ((known !== null && known !== this.options.replica) || this.ports.clock.nowMs() >= deadlineMs) finish();
-      else this.ports.clock.setTimer(HANDOVER_POLL_MS, poll);
-    };
-    poll();
+    });
   }
 
   /** Performs a graceful shutdown: retires the replica, then closes the stores. */
@@ -560,13 +525,7 @@ export class Engine implements EngineApi {
   }
 
   private closeStores(context: Context | null, done: () => void): void {
-    const closeOthers = (): void => {
-      this.ports.snapshots.close(() => {
-        this.ports.tailMarker.close(() => {
-          done();
-        });
-      });
-    };
+    const closeOthers = (): void => this.ports.snapshots.close(() => this.ports.tailMarker.close(() => done()));
     if (context !== null) context.live.closeLog(closeOthers);
     else this.ports.log.close(closeOthers);
   }

@@ -9,6 +9,8 @@ const POLL_INTERVAL_MS = 10;
  * target replica fails.
  */
 const DEADLINE_ELECTION_TIMEOUTS = 3;
+/** Maximum wait for a leadership transfer during graceful shutdown. */
+const SHUTDOWN_TRANSFER_MS_MAX = 1000;
 
 /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
 export function transferLeadership(context: Context | null, to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void {
@@ -43,14 +45,31 @@ export function transferLeadership(context: Context | null, to: ReplicaId | null
     if (to === null) return responds ? 'no other voter took over in time' : 'no other voter responded';
     return `replica ${to} ${responds ? 'did not take over in time' : 'did not respond'}`;
   };
-  const poll = (): void => {
-    const leader = context.leader.id;
+  awaitOtherLeader(context, deadlineMs, (leader) => {
     if (leader !== null && leader !== replica) done({ ok: true, value: leader });
-    else if (clock.nowMs() < deadlineMs) clock.setTimer(POLL_INTERVAL_MS, poll);
     else {
       const state = leader === replica ? `${obstacle()}, so replica ${replica} is still the leader` : 'an election is in progress';
       refuse(ErrorCode.OPERATIONTIMEOUT, `leadership transfer timed out: ${state}`);
     }
-  };
-  poll();
+  });
+}
+
+/** Transfers leadership before a graceful shutdown, if this replica leads other voters. Calls `done` even if the transfer fails. */
+export function transferLeadershipAtShutdown(context: Context, done: () => void): void {
+  if (context.raft.role !== 'leader' || context.voters.length < 2) {
+    done();
+    return;
+  }
+  const { clock } = context;
+  const deadlineMs = clock.nowMs() + SHUTDOWN_TRANSFER_MS_MAX;
+  context.step({ type: 'transferLeadership', to: context.preference.successorAtShutdown(clock.nowMs()) });
+  awaitOtherLeader(context, deadlineMs, done);
+}
+
+/** Passes the known leader to `done` as soon as it is another replica, or at the deadline. */
+function awaitOtherLeader(context: Context, deadlineMs: number, done: (leader: ReplicaId | null) => void): void {
+  const { clock, replica } = context;
+  const leader = context.leader.id;
+  if ((leader !== null && leader !== replica) || clock.nowMs() >= deadlineMs) done(leader);
+  else clock.setTimer(POLL_INTERVAL_MS, () => awaitOtherLeader(context, deadlineMs, done));
 }
