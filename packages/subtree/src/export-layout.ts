@@ -1,3 +1,5 @@
+import type { Znode } from './znode';
+
 /** The file names of an export. They contain a character that znode names cannot, so they never collide, and names need no escaping. */
 
 declare class TextEncoder {
@@ -39,8 +41,19 @@ export function isPathFile(name: string): boolean {
 }
 
 /** Returns the file name for a znode whose name or path is too long. `path` is relative to the directory that contains the file. */
-export async function aliasOf(path: string, sha256: Sha256): Promise<string> {
+async function aliasOf(path: string, sha256: Sha256): Promise<string> {
   return ALIAS_PREFIX + (await sha256(path)).slice(0, 32);
+}
+
+/** Returns the relative znode path for an alias, given the text of its `.path` file. Returns null if that text is not the original. */
+export async function resolveAlias(alias: string, pathFileText: string, sha256: Sha256): Promise<string | null> {
+  const path = pathFileText.replace(/[\r\n]+$/, '');
+  return path.startsWith('/') && (await aliasOf(path, sha256)) === alias ? path : null;
+}
+
+/** Returns true if an export has a file for a znode. A leaf stays a file after it is emptied, and `grove create /a` gives a directory. */
+export function hasExportedFile({ data, isEmptyFile, children }: Pick<Znode, 'data' | 'isEmptyFile' | 'children'>): boolean {
+  return (data?.length ?? 0) > 0 || (isEmptyFile === true && children === 0);
 }
 
 /**

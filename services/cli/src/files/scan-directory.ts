@@ -7,9 +7,9 @@ import {
   METADATA_FILE,
   METADATA_SUFFIX,
   PATH_FILE_SUFFIX,
-  aliasOf,
   isAlias,
   isPathFile,
+  resolveAlias,
 } from '@grove/subtree/dist/export-layout';
 import { parseMetadata, type Metadata } from '@grove/subtree/dist/export-metadata';
 import { Right, forbiddenPathCharacter, parentOf, type Acl } from '@grove/wire';
@@ -210,8 +210,8 @@ export async function isVersionControl(name: string, real: string, root: string)
  */
 async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
-  const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
-  if (path.startsWith('/') && (await aliasOf(path, hashOf)) === alias) return path;
+  const path = (await fileAt(file)) === null ? null : await resolveAlias(alias, textOfFile(await readFile(file), file), hashOf);
+  if (path !== null) return path;
   throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export the subtree again`);
 }
 

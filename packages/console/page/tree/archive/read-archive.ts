@@ -4,9 +4,9 @@ import {
   METADATA_FILE,
   METADATA_SUFFIX,
   PATH_FILE_SUFFIX,
-  aliasOf,
   isAlias,
   isPathFile,
+  resolveAlias,
 } from '@grove/subtree/dist/export-layout';
 import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/dist/export-metadata';
 import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
@@ -170,8 +170,8 @@ async function pathOf(location: string, root: string, files: Files): Promise<str
 }
 
 async function pathOfAlias(alias: string, pathFile: string, files: Files): Promise<string> {
-  const path = textOfFile(files.get(pathFile) ?? new Uint8Array(), pathFile.slice(1)).replace(/[\r\n]+$/, '');
-  if (path.startsWith('/') && (await aliasOf(path, sha256)) === alias) return path;
+  const path = await resolveAlias(alias, textOfFile(files.get(pathFile) ?? new Uint8Array(), pathFile.slice(1)), sha256);
+  if (path !== null) return path;
   throw new Error(`${pathFile.slice(1)} is missing or was modified, so the znode's name is unknown. Export the subtree again.`);
 }
 

@@ -1,4 +1,4 @@
-import { METADATA_SUFFIX, layOut } from '@grove/subtree/dist/export-layout';
+import { METADATA_SUFFIX, hasExportedFile, layOut } from '@grove/subtree/dist/export-layout';
 import { formatMetadata } from '@grove/subtree/dist/export-metadata';
 import { zipSync, type Zippable } from 'fflate';
 import { sha256, type Bytes } from '../bytes';
@@ -21,9 +21,7 @@ export async function writeArchive(name: string, root: string, records: readonly
   const add = (location: string, content: Uint8Array, mode = FILE_MODE): void => {
     entries[name + location] = [content, { os: UNIX, attrs: mode << 16, level: content.length < compressedBytesMin ? 0 : 3 }];
   };
-  const hasFile = new Map(
-    records.map(({ path, data, isEmptyFile, children }) => [path, (data?.length ?? 0) > 0 || (isEmptyFile === true && children === 0)]),
-  );
+  const hasFile = new Map(records.map((record) => [record.path, hasExportedFile(record)]));
   // Some zip tools treat a backslash as a separator.
   const { directories, files, pathFiles } = await layOut(hasFile, locationBytesMax, sha256, (each) => each.includes('\\'));
   const contents = new Map(records.map(({ path, data }) => [path, data]));

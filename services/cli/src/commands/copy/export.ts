@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import { readState, relativePath } from '@grove/subtree';
-import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
+import { METADATA_FILE, hasExportedFile } from '@grove/subtree/dist/export-layout';
 import { POLICY_PATH } from '@grove/wire';
 import { isMasked } from '@grove/wire/dist/client/rights';
 import { fullPath } from '../../client/chroot';
@@ -75,8 +75,7 @@ function readZnodes(context: Context, root: string, skipHidden: boolean): Promis
         // The access policy contains password hashes.
         if (fullPath(context, path) === POLICY_PATH) continue;
         if (stat === null) throw new GroveError(ErrorCode.NOAUTH, path);
-        // A leaf stays a file after it is emptied, and `grove create /a` gives a directory.
-        const hasFile = stat.dataLength > 0 || (stat.numChildren === 0 && stat.version !== 0 && path !== root);
+        const hasFile = hasExportedFile({ data, isEmptyFile: stat.version !== 0 && path !== root, children: stat.numChildren });
         znodes.push({ path: relativePath(root, path) ?? '', acl, file: hasFile ? (data ?? new Uint8Array(0)) : undefined });
       }
       progress.advance(batch.length);
