@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, RelayError, type ClusterMember, type Membership } from '@grove/client';
 import { isReplicaFailure } from '@grove/client/dist/failover';
+import { foreignAddressReason, isSameCluster, reachMember } from '@grove/diagnosis';
 import { relayedMethods, type PreparedCall } from './cluster-call';
 import type { ClusterCaller } from './cluster-caller';
 
 /** Refresh interval for the member list. */
 const membersRefreshMs = 10_000;
-/** If a relayed call takes longer than this, the member's advertised address is tried as well. */
-const typicalResponseMs = 300;
 /** How long to wait for the advertised address after the relay has failed at once. The page waits 2 s in total. */
 const graceMs = 1_000;
 
@@ -27,21 +26,12 @@ export class MemberRouter {
     const address = await this.addressOf(replica, signal);
     if (this.cluster.pool.endpoints().includes(address)) return this.cluster.callAt(address, call, signal);
     if (!relayedMethods.includes(call.stub.method)) return this.callAdvertised(address, call, signal);
-    const within = (ms: number, response: Promise<unknown>): Promise<unknown> =>
-      Promise.race([response.catch(() => null), sleep(ms, null, { ref: false })]);
-    const relayed = this.cluster.relay(replica, call, signal);
-    const early = await within(typicalResponseMs, relayed);
-    if (early !== null) return early;
-    const direct = this.callAdvertised(address, call, signal);
-    const verdict = relayed.catch(async (error: unknown) => {
-      if (isReplicaFailure(error) && !(error instanceof RelayError)) return direct;
-      // Prefer the relay's account of a failure, because a failure of the advertised address may be local to this machine. Do not wait for
-      // an address that hangs, or the page would report a stopped member as hung.
-      const second = await within(error instanceof RelayError && error.code === ErrorCode.OPERATIONTIMEOUT ? 0 : graceMs, direct);
-      if (second === null) throw error;
-      return second;
+    return reachMember({
+      relay: () => this.cluster.relay(replica, call, signal),
+      dial: () => this.callAdvertised(address, call, signal),
+      afterRelayFailure,
+      sleep: (ms) => sleep(ms, null, { ref: false }),
     });
-    return Promise.race([verdict, direct.catch(() => verdict)]);
   }
 
   /** The advertised address may lead to another cluster from here, so it gets no credentials until it has shown that it does not. */
@@ -50,12 +40,8 @@ export class MemberRouter {
     const listed = (await this.cluster.callAt(address, anonymous, signal).catch((error: unknown) => {
       if (error instanceof GroveError && error.code === ErrorCode.CONNECTIONLOSS) throw error;
     })) as Membership | undefined;
-    // Data directory IDs are random, so a shared one identifies the cluster.
-    if (
-      listed?.members.some(({ incarnation }) => incarnation !== '' && this.members.some((own) => own.incarnation === incarnation)) === true
-    )
-      return this.cluster.callAt(address, call, signal);
-    throw new RelayError(ErrorCode.UNIMPLEMENTED, '', `${address} leads to a different replica or cluster from here`);
+    if (isSameCluster(this.members, listed?.members ?? [])) return this.cluster.callAt(address, call, signal);
+    throw new RelayError(ErrorCode.UNIMPLEMENTED, '', foreignAddressReason(address));
   }
 
   private async addressOf(replica: number, signal: AbortSignal): Promise<string> {
@@ -76,4 +62,16 @@ export class MemberRouter {
     this.members = ((await this.cluster.callAny(await this.cluster.prepare(listMembers), signal)) as Membership).members;
     this.readMs = performance.now();
   }
+}
+
+/**
+ * Prefers the relay's account of a failure, because a failure of the advertised address may be local to this machine. Does not wait for an
+ * address that hangs, or the page would report a stopped member as hung.
+ */
+async function afterRelayFailure(error: unknown, direct: Promise<unknown>): Promise<unknown> {
+  if (isReplicaFailure(error) && !(error instanceof RelayError)) return direct;
+  const waitMs = error instanceof RelayError && error.code === ErrorCode.OPERATIONTIMEOUT ? 0 : graceMs;
+  const response = await Promise.race([direct.catch(() => null), sleep(waitMs, null, { ref: false })]);
+  if (response === null) throw error;
+  return response;
 }

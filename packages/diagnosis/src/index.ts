@@ -1,4 +1,7 @@
-/** Evaluates the replicas' diagnostics and history for the CLI and the web console. Performs no I/O. */
+/**
+ * The operator logic of the CLI and the web console: evaluates diagnostics and history, reaches a member, and closes sessions. Performs no
+ * I/O itself.
+ */
 export { isResponding } from './probed-replica';
 export type { ProbedReplica, ProbeFailure } from './probed-replica';
 export { diagnoseCluster } from './diagnose';
@@ -11,3 +14,6 @@ export type { ClusterFinding, Lag, ClusterOverview } from './cluster-overview';
 export { DeletionBurst, findEarlierDeletions } from './deletion-burst';
 export type { BurstChange, ChangeReader, EarlierDeletions } from './deletion-burst';
 export { expectsScheduledBackup } from './backup-findings';
+export { TYPICAL_RESPONSE_MS, foreignAddressReason, isSameCluster, reachMember } from './reach-member';
+export { awaitSessionsEnd, refuseSession } from './close-sessions';
+export type { SessionCloser } from './close-sessions';

@@ -1,5 +1,5 @@
 import { CallError, call } from '../calls';
-import { closeSessions, type Closing } from '../sessions/close-sessions';
+import { closeSession, type Closing } from '../sessions/close-session';
 import { isEphemeral } from '../tree/znode';
 import type { Holder } from './follow-holders';
 
@@ -15,7 +15,7 @@ export async function releaseLock({ znode: path, token }: Pick<Holder, 'znode' |
     try {
       const { stat } = await call('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
       if (stat === undefined || Number(stat.czxid) !== token) return false;
-      if (isEphemeral(stat) && !closing.force) return await closeSessions([Number(stat.ownerSessionId)], closing);
+      if (isEphemeral(stat) && !closing.force) return await closeSession(Number(stat.ownerSessionId), closing);
       await call('Delete', { path, expectedMzxid: stat.mzxid });
       return true;
     } catch (error) {

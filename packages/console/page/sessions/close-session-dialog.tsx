@@ -3,7 +3,7 @@ import type { KnownSession } from '@grove/diagnosis';
 import { ConfirmDialog } from '../confirm-dialog';
 import { formatCount } from '../human';
 import { UserText } from '../user-text';
-import { closeSessions } from './close-sessions';
+import { closeSession } from './close-session';
 import { useClosing } from './use-closing';
 
 /** Confirms the termination of a session. */
@@ -14,7 +14,7 @@ export function CloseSessionDialog({ session, onClose }: { readonly session: Kno
     <ConfirmDialog
       title={`Close session ${sessionId}?`}
       action="Close session"
-      perform={async () => ((await closeSessions([sessionId], closing)) ? null : 'This session has already ended.')}
+      perform={async () => ((await closeSession(sessionId, closing)) ? null : 'This session has already ended.')}
       denied={
         <>
           Only a superuser can close a session. Start the console with a superuser's credentials:{' '}

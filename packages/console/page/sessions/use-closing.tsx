@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Closing } from './close-sessions';
+import type { Closing } from './close-session';
 
 /** Holds the state of a dialog that takes locks from their holders. `controls` offers to force that, and shows the wait (P12). */
 export function useClosing(): { readonly closing: Required<Closing>; readonly controls: JSX.Element } {

@@ -6,7 +6,7 @@ import { Dialog } from '../dialog';
 import { formatCount } from '../human';
 import { ErrorNote } from '../components';
 import { go } from '../route';
-import { closeSessions, type Closing } from '../sessions/close-sessions';
+import { closeSession, type Closing } from '../sessions/close-session';
 import { useClosing } from '../sessions/use-closing';
 import { PathText, UserText } from '../user-text';
 import { changedPaths, deleteListed, listSubtree, lockNodesIn, type Listing } from './delete-subtree';
@@ -162,7 +162,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
 /** Closes the session that owns a lock node (P12). */
 async function closeOwner(owner: number, closing: Closing): Promise<void> {
   try {
-    await closeSessions([owner], closing);
+    await closeSession(owner, closing);
   } catch (error) {
     if (!(error instanceof CallError && error.reason === 'NOAUTH')) throw error;
     throw new Error(

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/client';
-import { isResponding, type ProbedReplica } from '@grove/diagnosis';
+import { TYPICAL_RESPONSE_MS, isResponding, type ProbedReplica } from '@grove/diagnosis';
 import { describeMistake } from '../client/connection-error';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
-import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, type Probe, type Question } from './probe';
+import { anonymousOptions, probe, type Probe, type Question } from './probe';
 import { probeMember } from './probe-member';
 
 export interface Survey {

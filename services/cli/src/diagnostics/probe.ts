@@ -5,8 +5,6 @@ import { formatError } from '../errors/cli-error';
 
 /** Response timeout per replica. */
 export const PROBE_TIMEOUT_MS = 2_000;
-/** Time within which a healthy replica responds. After this time, the CLI also tries the next way to reach the replica. */
-export const TYPICAL_RESPONSE_MS = 300;
 
 /** What a probe asks for. `status` needs no credentials. */
 export type Question = 'status' | 'examine';
