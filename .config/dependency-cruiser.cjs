@@ -143,7 +143,7 @@ module.exports = {
       from: replicaCore,
       to: {
         path: `^packages/(${featurePackages.join('|')})/`,
-        pathNot: '^packages/continuous-backup/(src|dist)/(storage/location|format/recipients)[.]',
+        pathNot: '^packages/continuous-backup/src/(storage/location|format/recipients)[.]',
         dependencyTypesNot: ['type-only'],
       },
     },
@@ -214,7 +214,7 @@ module.exports = {
         pathNot: [
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/(src|dist)/(client/(rights|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
+          '^packages/wire/src/(client/(rights|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
           'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],
@@ -225,7 +225,7 @@ module.exports = {
       comment: 'The diagnosis package also runs in the browser, so it may import only types and the path functions.',
       severity: 'error',
       from: { path: sourceOf(['diagnosis']), pathNot: notTests },
-      to: { pathNot: [sourceOf(['diagnosis']), '^packages/wire/(src|dist)/client/znode-path\\.'], dependencyTypesNot: ['type-only'] },
+      to: { pathNot: [sourceOf(['diagnosis']), '^packages/wire/src/client/znode-path\\.'], dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'test-kit-only-in-tests',
@@ -272,7 +272,7 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '(^|/)dist/' },
-    tsConfig: { fileName: join(__dirname, 'tsconfig.everything.json') },
+    tsConfig: { fileName: join(__dirname, '..', 'tsconfig.json') },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['require', 'import', 'node', 'default', 'types'] },
     cache: false,

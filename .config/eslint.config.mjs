@@ -11,7 +11,7 @@ import fileName from './eslint-file-name.mjs';
 const { purePackages, pureClientFiles, impureGlobals } = createRequire(import.meta.url)('./pure-code.cjs');
 
 /** `npm run test:quick` names a project that has only the changed files. */
-const tsconfig = process.env.GROVE_LINT_TSCONFIG ?? '.config/tsconfig.everything.json';
+const tsconfig = process.env.GROVE_LINT_TSCONFIG ?? 'tsconfig.json';
 
 export default tseslint.config(
   { ignores: ['**/node_modules/**', '**/dist/**', '.grove/**', 'coverage/**', 'packages/wire/src/generated/**'] },

@@ -1,5 +1,5 @@
 // @ts-check
-/** One jest project for each group of files in jest/projects.cjs. Packages resolve to their sources. */
+/** One jest project for each group of files in jest/projects.cjs. */
 const { join } = require('node:path');
 const { projectOf, testFiles } = require('./jest/projects.cjs');
 const { tiers } = require('./jest/tiers.cjs');
@@ -24,16 +24,8 @@ const shared = {
   // Print the duration of every file.
   slowTestThreshold: 0,
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
-  moduleNameMapper: {
-    '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',
-    '^@grove/([^/]+)/dist/(.*)$': '<rootDir>/packages/$1/src/$2',
-    '^@grove/(replica|cli)$': '<rootDir>/services/$1/src',
-    '^@grove/([^/]+)$': '<rootDir>/packages/$1/src',
-    // The CLI loads its commands with import(), which must name the compiled file.
-    '^(\\.\\.?/[a-z./-]+)\\.js$': '$1',
-  },
   transformIgnorePatterns: [`/node_modules/(?!${esModules}/)`],
-  transform: { [`\\.ts$|/node_modules/${esModules}/.+\\.js$`]: '<rootDir>/.config/jest/transformer.cjs' },
+  transform: { [`\\.ts$|/node_modules/${esModules}/.+\\.js$`]: '<rootDir>/.config/compile.cjs' },
 };
 
 const withoutReplicas = ['unit', 'thorough', 'simulation', 'planted'];

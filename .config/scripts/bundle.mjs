@@ -1,209 +1,167 @@
 // @ts-check
-/**
- * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, which a replica process executes, and the bundles
- * that it loads. See services/replica/DESIGN.md. Also bundles the CLI into `services/cli/dist/grove.js` and its chunks. See .config/DESIGN.md.
- *
- * Run `node .config/scripts/bundle.mjs` after compiling. It also builds the web console's page (page.mjs).
- */
-import { existsSync, mkdirSync, readFileSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Bundles the replica (services/replica/DESIGN.md) and the CLI (.config/DESIGN.md). If run directly, builds everything that a clone runs. */
+import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { ensurePageBuilt } from './page.mjs';
+import { parse } from 'acorn';
+import { simple as walk } from 'acorn-walk';
+import { build, transform } from 'esbuild';
+import { buildStamp } from '../build-state.cjs';
+import { buildPage } from './page.mjs';
 import { repositoryRoot } from './setup.mjs';
-import { packages, sourceAliases } from './workspace-sources.mjs';
 
-const replica = join(repositoryRoot, 'services', 'replica');
-const replicaBundle = join(replica, 'dist', 'replica.js');
-const cliBundle = join(repositoryRoot, 'services', 'cli', 'dist', 'grove.js');
-/** The line that esbuild writes before the code of each source file. */
-const SOURCE_COMMENT = /^\/\/ (\S+\.\w+)$/;
+const replicaSource = join(repositoryRoot, 'services', 'replica', 'src');
+const cliSource = join(repositoryRoot, 'services', 'cli', 'src');
+const { dependencies } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8'));
+const target = 'node26';
+/** Use `require`, so that Node.js does not start its ES module loader. */
+const supported = { 'dynamic-import': false };
 
-/** Rebuilds each bundle that is older than one of its input files. */
-export async function ensureBundled() {
-  /** @type {(bundle: string) => boolean} */
-  const isStale = (bundle) => !existsSync(bundle) || statSync(bundle).mtimeMs < newestInput(bundle);
-  await Promise.all([isStale(replicaBundle) && bundleReplica(replicaBundle), isStale(cliBundle) && bundleCli(cliBundle)]);
+/** The options of all bundles. */
+export const bundleOptions = /** @type {const} */ ({
+  bundle: true,
+  platform: 'node',
+  target,
+  absWorkingDir: repositoryRoot,
+  external: Object.keys(dependencies),
+  metafile: true,
+  logLevel: 'warning',
+});
+
+/**
+ * Bundles the replica, and the threads and processes that it starts.
+ * @param {string} outdir
+ * @returns {Promise<string[]>} The files that esbuild read, relative to the repository root.
+ */
+export async function bundleReplica(outdir) {
+  const entryPoints = ['json-worker', 'kerberos-worker', 'password-worker', 'backup-program'].map((name) => join(replicaSource, name));
+  const [inputs, { metafile }] = await Promise.all([
+    bundleInParts(join(replicaSource, 'main.ts'), join(outdir, 'replica.js')),
+    build({ ...bundleOptions, entryPoints, outdir }),
+  ]);
+  return [...inputs, ...Object.keys(metafile.inputs)];
 }
 
 /**
- * Bundles the replica. Every module that it loads with `import()` or `require()` becomes a bundle of its own next to `outfile`, because V8
- * keeps the source of a whole file in memory. Bundles share no modules, so such a module must not share state with the code that loads it.
- * @param {string} outfile
- * @param {string} entry
- * @returns {Promise<string[]>} The files that esbuild read, relative to the repository root.
+ * Every module that `entry` loads with `import()` or `require()` becomes a bundle of its own next to `outfile`, because V8 keeps the source
+ * of a whole file in memory. Bundles share no modules, so such a module must not share state with the code that loads it.
+ * @type {(entry: string, outfile: string) => Promise<string[]>}
  */
-export async function bundleReplica(outfile, entry = join(replica, 'src', 'main.ts')) {
-  const { build } = await import('esbuild');
+async function bundleInParts(entry, outfile) {
   /** @type {Map<string, string>} The entry point of each separate bundle, by file name. */
   const separate = new Map();
   /** @type {(args: import('esbuild').OnResolveArgs) => import('esbuild').OnResolveResult | null} */
-  const resolve = ({ kind, path, importer, resolveDir }) => {
+  const resolve = ({ kind, path, importer }) => {
     const isLazy = kind === 'dynamic-import' || (kind === 'require-call' && importer.endsWith('.ts'));
     // https-proxy-agent imports `kerberos` for an option that Grove does not set.
     if (!isLazy || isBuiltin(path) || path === 'kerberos') return null;
-    const name = `${basename(path, '.js')}.bundle.js`;
-    separate.set(name, path.startsWith('.') ? join(resolveDir, path) : createRequire(join(resolveDir, name)).resolve(path));
+    const name = `${basename(path, '.ts')}.bundle.js`;
+    separate.set(name, createRequire(importer).resolve(path));
     return { path: `./${name}`, external: true };
   };
   const { metafile, outputFiles } = await build({
-    ...bundleOptions(),
+    ...bundleOptions,
     entryPoints: [entry],
-    // Use `require`, so that Node.js does not start its ES module loader.
-    supported: { 'dynamic-import': false },
+    supported,
     // The filter skips static imports of Grove's modules, which have no file extension.
-    plugins: [{ name: 'separate-bundles', setup: (plugin) => plugin.onResolve({ filter: /^[^.]|\.js$/ }, resolve) }],
-    metafile: true,
+    plugins: [{ name: 'separate-bundles', setup: (plugin) => plugin.onResolve({ filter: /^[^.@]|\.ts$/ }, resolve) }],
     write: false,
   });
-  const inputs = await Promise.all([...separate].map(([name, path]) => bundleReplica(join(dirname(outfile), name), path)));
-  const text = textOf(outputFiles);
-  // Written last, because its modification time tells whether all bundles are current.
-  mkdirSync(dirname(outfile), { recursive: true });
-  writeFileSync(outfile, await compact(restoreConstants(text)), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
-  return [...Object.keys(metafile.inputs), ...inputs.flat()];
+  const inputs = Object.keys(metafile.inputs);
+  const parts = Promise.all([...separate].map(([name, path]) => bundleInParts(path, join(dirname(outfile), name))));
+  await Promise.all(outputFiles.map(({ text }) => writeCompact(outfile, text, inputs)));
+  return [...inputs, ...(await parts).flat()];
 }
 
 /**
- * Bundles the CLI. `outfile` is its launcher. Beside it are a chunk for each module that is loaded with `import()`, and chunks with the code
- * that these share.
- * @param {string} outfile
+ * Bundles the CLI. `grove.js` is its launcher. Beside it are a chunk for each module that is loaded with `import()`, and chunks with the
+ * code that these share.
+ * @param {string} outdir
  * @returns {Promise<string[]>} The files that esbuild read, relative to the repository root.
  */
-export async function bundleCli(outfile) {
-  const { build, transform } = await import('esbuild');
-  const source = join(repositoryRoot, 'services', 'cli', 'src');
-  const outdir = dirname(outfile);
+export async function bundleCli(outdir) {
   const { metafile, outputFiles } = await build({
-    ...bundleOptions(),
-    entryPoints: [join(source, 'main.ts')],
-    external: Object.keys(JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')).dependencies),
+    ...bundleOptions,
+    entryPoints: [join(cliSource, 'main.ts')],
     outdir,
     entryNames: '[name].bundle',
     chunkNames: '[name]-[hash].bundle',
     // esbuild splits only ES modules, so the chunks are converted afterwards.
     format: 'esm',
     splitting: true,
-    metafile: true,
+    plugins: [childProcessOnFirstUse],
     write: false,
   });
-  const { platform, target } = bundleOptions();
-  const chunks = outputFiles.map(async ({ path, text }) => {
-    /** @type {import('esbuild').TransformOptions} */
-    const options = {
-      platform,
-      target,
-      format: 'cjs',
-      minifyWhitespace: true,
-      lineLimit: 100,
-      supported: { 'dynamic-import': false },
-      banner: '"use strict";',
-    };
-    // A converted default import copies the module's exports, which would defeat the launcher's loading on first use.
-    const lazy = text.replace(/^import (\w+) from ("node:child_process");$/gm, 'const $1 = require($2);');
-    return { path, code: (await transform(keepSourceComments(lazy), options)).code };
-  });
-  const converted = await Promise.all(chunks);
-  mkdirSync(outdir, { recursive: true });
-  for (const name of readdirSync(outdir)) if (name.endsWith('.bundle.js')) rmSync(join(outdir, name));
-  for (const { path, code } of converted) writeFileSync(path, code);
-  // Written last, because its modification time tells whether all chunks are current.
-  const launcher = await build({ ...bundleOptions(), entryPoints: [join(source, 'launcher', 'launch.ts')], outfile, write: false });
-  writeFileSync(outfile, textOf(launcher.outputFiles));
-  return Object.keys(metafile.inputs);
-}
-
-/** @type {(outputFiles: import('esbuild').OutputFile[]) => string} */
-function textOf(outputFiles) {
-  return outputFiles.map(({ text }) => text).join('');
+  const inputs = Object.keys(metafile.inputs);
+  await Promise.all([
+    ...outputFiles.map(({ path, text }) => writeCompact(path, text, inputs, { format: 'cjs', banner: '"use strict";' })),
+    build({ ...bundleOptions, entryPoints: [join(cliSource, 'launcher', 'launch.ts')], outfile: join(outdir, 'grove.js') }),
+  ]);
+  return inputs;
 }
 
 /**
- * Turns the comments that name the source files into comments that esbuild preserves.
- * @param {string} text
- * @returns {string}
+ * commander has a default import of this module. Converted to CommonJS, that would copy the exports, and so defeat the launcher's loading
+ * on first use.
+ * @type {import('esbuild').Plugin}
  */
-function keepSourceComments(text) {
-  return text.replace(new RegExp(SOURCE_COMMENT, 'gm'), '//! $1');
-}
+const childProcessOnFirstUse = {
+  name: 'child-process',
+  setup(plugin) {
+    plugin.onResolve({ filter: /^node:child_process$/ }, ({ path, importer }) =>
+      importer.includes('commander') ? { path, namespace: 'lazy' } : null,
+    );
+    plugin.onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({ contents: `export default require('${path}');` }));
+  },
+};
 
 /**
- * Removes comments and indentation, but keeps all names and the comments that name the source files. The result is ASCII: a single character
+ * Writes a bundle without indentation, and with no comments but those that name its source files. The result is ASCII: a single character
  * outside Latin-1 would double the memory that the source takes.
- * @param {string} text
- * @returns {Promise<string>}
+ *
+ * esbuild turns each top-level `const` into a `var`, which V8 loads at each use instead of inlining the value. This function restores them.
+ * @type {(file: string, text: string, inputs: string[], options?: import('esbuild').TransformOptions) => Promise<void>}
  */
-async function compact(text) {
-  const { transform } = await import('esbuild');
-  const { code } = await transform(keepSourceComments(text), {
-    minifyWhitespace: true,
-    lineLimit: 100,
-    target: bundleOptions().target,
-    // Fails the build if a restored constant is assigned to.
+async function writeCompact(file, text, inputs, options = {}) {
+  /** @type {import('acorn').Comment[]} */
+  const comments = [];
+  const program = parse(text, { ecmaVersion: 'latest', sourceType: options.format ? 'module' : 'script', onComment: comments });
+  const assigned = new Set();
+  walk(program, {
+    AssignmentExpression: ({ left }) => assigned.add(left.type === 'Identifier' && left.name),
+    UpdateExpression: ({ argument }) => assigned.add(argument.type === 'Identifier' && argument.name),
+  });
+  const names = new Set(inputs);
+  const headings = comments.filter(({ value }) => names.has(value.trim()));
+  /** @type {(node: import('acorn').Program['body'][number]) => boolean} A library may read a `var` before its declaration. */
+  const isConstant = (node) =>
+    node.type === 'VariableDeclaration' &&
+    node.declarations.every(({ id, init }) => init && !(id.type === 'Identifier' && assigned.has(id.name))) &&
+    headings.findLast(({ start }) => start < node.start)?.value.endsWith('.ts') === true;
+  const edits = [
+    ...headings.map(({ start }) => ({ start, before: '//', after: '//!' })),
+    ...program.body.filter(isConstant).map(({ start }) => ({ start, before: 'var', after: 'const' })),
+  ].toSorted((one, other) => one.start - other.start);
+  const edited = edits.map(({ start, before, after }, n) => after + text.slice(start + before.length, edits[n + 1]?.start));
+  const { code } = await transform(text.slice(0, edits[0]?.start) + edited.join(''), {
+    ...{ platform: 'node', target, supported, minifyWhitespace: true, lineLimit: 100 },
     logOverride: { 'assign-to-constant': 'error' },
+    ...options,
   });
-  return code;
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, code, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
-/**
- * Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value.
- * @param {string} text
- * @returns {string}
- */
-function restoreConstants(text) {
-  /**
-   * The names of the `let` variables in the current source file. Null if the file belongs to a library, whose declarations are left
-   * unchanged.
-   * @type {string[] | null}
-   */
-  let variables = null;
-  return text
-    .split('\n')
-    .map((line) => {
-      const source = SOURCE_COMMENT.exec(line)?.[1];
-      if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
-      const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
-      // Match by prefix, because esbuild appends a number to a name if two modules both use that name.
-      const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
-      return isConstant ? line.replace('var', 'const') : line;
-    })
-    .join('\n');
-}
-
-/** @type {(source: string) => string[]} */
-function variablesOf(source) {
-  return readFileSync(join(repositoryRoot, source), 'utf8').match(/(?<=^(?:export )?let )\w+/gm) ?? [];
-}
-
-/** Returns the esbuild options shared by all bundles. */
-export function bundleOptions() {
-  return /** @type {const} */ ({
-    bundle: true,
-    platform: 'node',
-    target: 'node26',
-    absWorkingDir: repositoryRoot,
-    // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
-    alias: sourceAliases(),
-    logLevel: 'warning',
-  });
-}
-
-/**
- * Returns the newest modification time of the bundle's inputs. It checks the compiler output instead of the sources, because the sources
- * are always compiled before bundling.
- * @param {string} bundle A bundle in the `dist` directory of its service.
- */
-function newestInput(bundle) {
-  const directories = [...packages().map((name) => join(repositoryRoot, 'packages', name, 'dist')), dirname(bundle)];
-  const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];
-  for (const directory of directories) {
-    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
-      if (name.endsWith('.js')) files.push(join(directory, name));
-  }
-  return Math.max(...files.filter((file) => file !== bundle).map((file) => statSync(file).mtimeMs));
-}
-
-if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  await ensurePageBuilt();
-  await ensureBundled();
+if (import.meta.main) {
+  const startedAt = new Date();
+  const dist = (/** @type {string} */ workspace) => join(repositoryRoot, workspace, 'dist');
+  rmSync(dist('services/cli'), { recursive: true, force: true });
+  await Promise.all([
+    bundleReplica(dist('services/replica')),
+    bundleCli(dist('services/cli')),
+    build({ ...bundleOptions, entryPoints: [join(cliSource, 'npm-start.ts')], outdir: dist('services/cli') }),
+    buildPage(join(dist('packages/console'), 'page')),
+  ]);
+  writeFileSync(buildStamp, '');
+  utimesSync(buildStamp, startedAt, startedAt);
 }

@@ -21,9 +21,6 @@ const compiler = tool('typescript-native', 'bin/tsc');
 const language = (/** @type {string} */ name) => node('.config/scripts/languages/main.mjs', name);
 
 /** @type {Check} */
-export const buildCheck = { name: 'build (tsc -b)', inputs: /[.]ts$/, command: node(compiler, '-b') };
-
-/** @type {Check} */
 const lintCheck = {
   name: 'lint (eslint)',
   inputs: /[.](tsx?|[cm]?js)$/,
@@ -52,7 +49,7 @@ const checks = [
   {
     name: 'type check of sources, tests and scripts (tsc)',
     inputs: /^(?!packages\/console\/page\/).*[.](ts|[cm]js|proto)$/,
-    command: node(compiler, '-p', '.config/tsconfig.everything.json'),
+    command: node(compiler, '-p', '.'),
   },
   {
     name: 'type check of the console page (tsc)',
@@ -128,7 +125,7 @@ export function checksOf(changed) {
  */
 function narrowProgram(files) {
   const roots = [...files.filter((file) => file.endsWith('.ts')), ...sourceFiles.filter((file) => file.endsWith('.d.ts'))];
-  const config = { extends: '../.config/tsconfig.everything.json', include: [], files: roots.map((file) => `../${file}`) };
+  const config = { extends: '../tsconfig.json', include: [], files: roots.map((file) => `../${file}`) };
   mkdirSync(join(repositoryRoot, '.grove'), { recursive: true });
   writeFileSync(join(repositoryRoot, '.grove', 'tsconfig.lint.json'), JSON.stringify(config));
   return { GROVE_LINT_TSCONFIG: '.grove/tsconfig.lint.json' };

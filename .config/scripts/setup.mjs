@@ -9,6 +9,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureGenerated } from '../../packages/wire/generator/ensure-generated.cjs';
+import { changedSinceBuild } from '../build-state.cjs';
 
 export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
@@ -18,7 +19,7 @@ export class SetupError extends Error {}
 /** Throws a clear error if Node.js is too old. */
 export function ensureNodeVersion() {
   const required = readJson('package.json').engines.node.replace('>=', '');
-  if (compareVersions(process.versions.node, required) < 0) {
+  if (process.versions.node.localeCompare(required, 'en', { numeric: true }) < 0) {
     throw new SetupError(`Grove needs Node.js ${required} or newer, but the current version is ${process.versions.node}.`);
   }
 }
@@ -42,20 +43,14 @@ async function install(reason) {
 }
 
 /** Checks that the RocksDB binding loads, and builds it from source if the bundled binary fails to load. */
-export async function ensureNative() {
+async function ensureNative() {
   await run(process.execPath, [join(repositoryRoot, 'services', 'replica', 'check-native.cjs')]);
 }
 
-/** Incrementally compiles these projects and their dependencies. */
-export async function ensureCompiled(...projects) {
-  const compiler = join(repositoryRoot, 'node_modules', 'typescript-native', 'bin', 'tsc');
-  await run(process.execPath, [compiler, '-b', ...projects.map((project) => join(repositoryRoot, project))]);
-}
-
-/** Compiles everything and bundles the replica and the CLI. */
-export async function ensureBuilt() {
-  if (!existsSync(join(repositoryRoot, 'services', 'replica', 'dist'))) report('building');
-  await ensureCompiled('.');
+/** Bundles the programs, if a source has changed. Types are checked by `npm run verify`. */
+async function ensureBuilt() {
+  if (changedSinceBuild() === undefined) return;
+  report('building');
   await run(process.execPath, [join(repositoryRoot, '.config', 'scripts', 'bundle.mjs')]);
 }
 
@@ -90,16 +85,6 @@ function whyInstallIsNeeded() {
 
 function readJson(path) {
   return JSON.parse(readFileSync(join(repositoryRoot, path), 'utf8'));
-}
-
-function compareVersions(left, right) {
-  const a = left.split('.').map(Number);
-  const b = right.split('.').map(Number);
-  for (let i = 0; i < Math.max(a.length, b.length); i += 1) {
-    const difference = (a[i] ?? 0) - (b[i] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }
 
 /** @param {string} message */

@@ -5,7 +5,7 @@
  *
  * The checks of Python, Go, Java and Rust code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  */
-import { allChecks, buildCheck, runChecks, summarize } from './checks.mjs';
+import { allChecks, runChecks, summarize } from './checks.mjs';
 import { ensureInstalled, ensureNodeVersion, SetupError } from './setup.mjs';
 import { checkArguments, finish } from './test/summary.mjs';
 
@@ -14,8 +14,7 @@ async function main() {
   ensureNodeVersion();
   await ensureInstalled();
   const maySkip = !process.argv.includes('--no-skips');
-  // The other checks need the build.
-  const results = [...(await runChecks([buildCheck], { maySkip })), ...(await runChecks(allChecks(), { maySkip }))];
+  const results = await runChecks(allChecks(), { maySkip });
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
   finish(summarize(results));
 }

@@ -7,8 +7,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { ensureAll, repositoryRoot, SetupError } from '../../.config/scripts/setup.mjs';
 
-const supervisor = join(repositoryRoot, 'packages', 'local-cluster', 'dist', 'index.js');
-const secureStart = join(repositoryRoot, 'services', 'cli', 'dist', 'tls', 'secure-start.js');
+const supervisor = join(repositoryRoot, 'services', 'cli', 'dist', 'npm-start.js');
 const noSetup = '--no-setup';
 const args = process.argv.slice(2);
 
@@ -22,8 +21,7 @@ async function main() {
   const isSetUp = args.includes(noSetup) || (args.includes('--help') && existsSync(supervisor));
   if (!isSetUp) await ensureAll();
   if (!existsSync(supervisor)) throw new SetupError(`${supervisor} is not built.`);
-  const require = createRequire(import.meta.url);
-  const { startAtTerminal } = require(supervisor);
+  const { startAtTerminal, prepareSecurity } = createRequire(import.meta.url)(supervisor);
   const exitCode = await startAtTerminal(
     args.filter((each) => each !== noSetup),
     {
@@ -31,7 +29,7 @@ async function main() {
       moreOptions: '  --no-setup         Skip the install, check and build steps.\n',
       // npm runs scripts in the repository root, so resolve relative paths against the user's working directory.
       directory: process.env['INIT_CWD'] ?? process.cwd(),
-      prepareSecurity: (directory) => require(secureStart).prepareSecurity(directory),
+      prepareSecurity,
     },
     {
       out: (text) => process.stdout.write(text),

@@ -8,14 +8,14 @@ import { text } from 'node:stream/consumers';
 import { withCluster } from '../cluster/with-cluster';
 
 /* eslint-disable @typescript-eslint/no-require-imports -- the replica's test kits are not built */
-const { TestAuthority, writeTempFiles } = require('../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority, writeTempFiles } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
     issue(subject: string, ca: Buffer, validity: object, hosts: string[]): { readonly cert: Buffer; readonly key: Buffer };
   };
   writeTempFiles: (contents: Record<string, Buffer>) => { file(name: string): string; remove(): void };
 };
-const { TestSigner } = require('../../services/replica/src/testing/signer.testkit') as {
+const { TestSigner } = require('@grove/replica/testing/signer.testkit') as {
   TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
 };
 /* eslint-enable @typescript-eslint/no-require-imports */

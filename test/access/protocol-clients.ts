@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ZooKeeperConnection } from '@grove/migration/dist/zookeeper-client/connection';
+import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
 import { GroveError, connect, errorName, openAcl } from '@grove/client';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { CallError, UnaryClient } from '../cluster/unary-client';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
+import { readConfiguration } from '@grove/replica/internal/configuration/configuration';
 import { repositoryRoot } from '../cluster/repository';
 
 interface Service {

@@ -1,6 +1,6 @@
 import { JOURNAL_PAGE_BYTES } from '@grove/storage';
 import type { Operation } from '@grove/wire';
-import { TestClient, create } from '../../packages/engine/src/testing/test-client';
+import { TestClient, create } from '@grove/engine/testing/test-client';
 import { CountedCluster, type OperationCounts } from './operation-counts';
 
 /**

@@ -1,4 +1,4 @@
-import { TestCluster, type TestReplica } from '../../packages/engine/src/testing/test-cluster';
+import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 
 /**
  * Counts of the work done by three replicas that run on virtual time. Unlike timings, the counts are deterministic, so tests can detect

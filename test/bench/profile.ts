@@ -1,5 +1,5 @@
 /**
- * Usage: `node test/dist/bench/profile.js DIR|FILE…`
+ * Usage: `node .config/scripts/run.mjs test/bench/profile.ts DIR|FILE…`
  *
  * For each V8 CPU profile written by `npm run bench -- --profile DIR`, prints the functions sorted by self time.
  */

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { testSeed } from '@grove/test-kit';
-import { repositoryRoot } from '../cluster/repository';
+import { repositoryRoot, RUN_SOURCES } from '../cluster/repository';
 import { goodHistory } from './checker/good-history.testkit';
 
-const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
+const MAIN = join(repositoryRoot, 'test', 'chaos', 'main.ts');
 /** Duration of fault injection. It excludes the time for startup, recovery and checking. */
 const MINUTES = 0.2;
 const SEED = testSeed(2);
@@ -14,7 +14,10 @@ const SEED = testSeed(2);
 /** Runs the chaos command and captures its output. Once it prints `interruptAt`, its process group gets SIGINT, as from a terminal. */
 function chaos(args: readonly string[], interruptAt?: string): Promise<{ readonly code: number | null; readonly output: string }> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'], detached: interruptAt !== undefined });
+    const child = spawn(process.execPath, [...RUN_SOURCES, MAIN, ...args], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      detached: interruptAt !== undefined,
+    });
     let output = '';
     child.stdout.on('data', (piece: Buffer) => {
       const earlier = output;

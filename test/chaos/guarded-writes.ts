@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GroveError, watchStream } from '@grove/client';
-import { openChannel } from '@grove/client/dist/grpc-channel';
+import { openChannel } from '@grove/client/grpc-channel';
 import type { HoldResponse } from '@grove/recipe-service';
 import { unaryCall } from '../cluster/unary-call';
 import { HoldLostError, connectRecipes, type Recipes } from '@grove/recipes';

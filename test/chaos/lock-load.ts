@@ -1,5 +1,5 @@
 import { newUser, terminateSession } from '@grove/client';
-import { openChannel } from '@grove/client/dist/grpc-channel';
+import { openChannel } from '@grove/client/grpc-channel';
 import { unaryCall } from '../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
 import { superuser } from '../cluster/superuser';

@@ -1,4 +1,4 @@
-import type { TuningOverrides } from '@grove/replica/dist/configuration/tuning';
+import type { TuningOverrides } from '@grove/replica/internal/configuration/tuning';
 import { SeededRandom } from '@grove/test-kit';
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
 

@@ -7,10 +7,8 @@
  */
 'use strict';
 
-const { join } = require('node:path');
 const { isMainThread } = require('node:worker_threads');
 
-const root = join(__dirname, '..', '..');
 const keptMs = Number(process.env.GROVE_TEST_REQUEST_ID_KEPT_MS);
 /** A replica must allow for its own pause, so the time in it does not count as a delay in the network. */
 const PAUSE_MS_MIN = 2_500;
@@ -18,9 +16,9 @@ const BACKLOG_MS = 500;
 const TICK_MS = 100;
 
 function dropLateAttempts() {
-  const { Engine } = require(join(root, 'packages', 'engine', 'dist', 'engine.js'));
-  const { ByteWriter, ErrorCode } = require(join(root, 'packages', 'wire'));
-  const { requestIdAgeMs } = require(join(root, 'test', 'dist', 'chaos', 'timed-request-id.js'));
+  const { Engine } = require('@grove/engine');
+  const { ByteWriter, ErrorCode } = require('@grove/wire');
+  const { requestIdAgeMs } = require('./timed-request-id');
   let tickMs = performance.now();
   let pause = { lengthMs: 0, endMs: 0 };
   const recentPauseMs = () => {
@@ -42,8 +40,8 @@ function dropLateAttempts() {
   };
 }
 
-const requestIds = require(join(root, 'packages', 'tree', 'dist', 'state', 'request-ids.js'));
+const requestIds = require('@grove/tree/internal/state/request-id-limits');
 
-if (!('REQUEST_ID_KEPT_MS' in requestIds)) throw new Error('request-ids.js does not export REQUEST_ID_KEPT_MS');
+if (!('REQUEST_ID_KEPT_MS' in requestIds)) throw new Error('request-id-limits.ts does not export REQUEST_ID_KEPT_MS');
 requestIds.REQUEST_ID_KEPT_MS = keptMs;
 if (isMainThread) dropLateAttempts();

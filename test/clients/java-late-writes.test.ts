@@ -13,7 +13,7 @@ import { javaLibrary } from './java-library';
 
 jest.setTimeout(120_000);
 
-const PRELOAD = join(repositoryRoot, 'test', 'dist', 'clients', 'small-request-id-limits.js');
+const PRELOAD = join(repositoryRoot, 'test', 'clients', 'small-request-id-limits.cjs');
 const FEW_IDS = { REQUEST_IDS_MAX: 20, REQUEST_ID_KEPT_MS_MIN: 0 };
 const SHORT_RETENTION = { REQUEST_ID_KEPT_MS: 2_000 };
 /** The time for which the client uses a zxid that it has received. */

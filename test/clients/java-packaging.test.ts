@@ -3,7 +3,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { TestAuthority, writeTempFiles } from '../../services/replica/src/testing/certificates.testkit';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { QUICK_JVM } from './conformance/java-driver';

@@ -5,11 +5,10 @@
 'use strict';
 
 const { appendFileSync } = require('node:fs');
-const { join } = require('node:path');
 const { isMainThread } = require('node:worker_threads');
 
 if (isMainThread) {
-  const { WriteBudget } = require(join(__dirname, '..', '..', 'packages', 'engine', 'dist', 'admission', 'write-budget.js'));
+  const { WriteBudget } = require('@grove/engine/internal/admission/write-budget');
   const { charge, onMeasured } = WriteBudget.prototype;
   let chargedBytes = 0;
   let context;

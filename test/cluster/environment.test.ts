@@ -18,7 +18,7 @@ const LEAKING_TEST = `
 
 const CRASHING_TEST = `
   test('ignores its replica', async () => {
-    const cluster = await require(${JSON.stringify(join(repositoryRoot, 'packages', 'local-cluster', 'dist', 'start-cluster.js'))}).startReplica();
+    const cluster = await require('@grove/local-cluster').startReplica();
     process.kill(cluster.replicas[0].pid, 'SIGKILL');
     while (cluster.replicas[0].pid !== null) await new Promise((resolve) => setTimeout(resolve, 10));
     await cluster.stop();
@@ -28,7 +28,8 @@ const CRASHING_TEST = `
 /** Runs a test file in the environment. */
 function runJest(rootDir: string, source: string): Promise<unknown> {
   writeFileSync(join(rootDir, 'one.test.js'), source);
-  const config = JSON.stringify({ rootDir, testEnvironment: join(__dirname, 'environment.cjs'), transform: {} });
+  const transform = { '[.]ts$': join(repositoryRoot, '.config', 'compile.cjs') };
+  const config = JSON.stringify({ rootDir, testEnvironment: join(__dirname, 'environment.cjs'), transform });
   return new Promise((resolve) => {
     execFile(process.execPath, [JEST, '--runInBand', '--config', config], { timeout: HANG_MS }, (error, _out, err) =>
       resolve({ code: error?.code, err }),

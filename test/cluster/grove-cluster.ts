@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from './ports';
 import { REPLICA_NODE_ARGS, REPLICA_PROGRAM, whyNotRunnable } from './replica-program';
-import { newDataDirectory } from './repository';
+import { newDataDirectory, RUN_SOURCES } from './repository';
 import { ServerProcess, type ExitStatus } from './server-process';
 import { FatalProbeError, until } from './until';
 
@@ -188,7 +188,8 @@ export class GroveCluster {
     if (reason !== null) throw new Error(reason);
     const member = this.member(id);
     mkdirSync(this.dataDirectory(id), { recursive: true });
-    const nodeArgs = [...REPLICA_NODE_ARGS, ...(this.options.nodeArgs ?? []), ...(this.options.nodeArgsOf?.(id) ?? [])];
+    const loader = program.endsWith('.ts') ? RUN_SOURCES : [];
+    const nodeArgs = [...loader, ...REPLICA_NODE_ARGS, ...(this.options.nodeArgs ?? []), ...(this.options.nodeArgsOf?.(id) ?? [])];
     const [file = process.execPath, ...args] = [
       ...this.host(id).launcher,
       ...(this.options.command === undefined ? [process.execPath, ...nodeArgs, program] : [this.options.command]),

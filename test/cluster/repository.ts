@@ -1,15 +1,10 @@
-import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 
-/** The repository root. It is found by searching parent directories, because this file runs both from source (jest) and from test/dist. */
-export const repositoryRoot = findRoot(__dirname);
+export const repositoryRoot = join(__dirname, '..', '..');
 
-function findRoot(from: string): string {
-  for (let directory = from; directory !== dirname(directory); directory = dirname(directory)) {
-    if (existsSync(join(directory, 'proto')) && existsSync(join(directory, 'package-lock.json'))) return directory;
-  }
-  throw new Error(`no repository root found above ${from}`);
-}
+/** With these arguments, Node.js can run and `require` the TypeScript sources. */
+export const RUN_SOURCES = ['--require', join(repositoryRoot, '.config', 'register.cjs')];
 
 /**
  * Creates a directory for one run's data under the repository's `.grove/`. The system's temporary directory is avoided because it is often

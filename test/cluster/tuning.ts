@@ -1,4 +1,4 @@
-import type { TuningOverrides } from '@grove/replica/dist/configuration/tuning';
+import type { TuningOverrides } from '@grove/replica/internal/configuration/tuning';
 
 /** Returns the environment variable that overrides a replica's internal tuning values. */
 export function tuningEnvironment(overrides: TuningOverrides): Record<string, string> {

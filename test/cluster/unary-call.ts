@@ -1,6 +1,6 @@
 import type { Client } from '@grpc/grpc-js';
-import { callUnary } from '@grove/client/dist/stub-calls';
-import { encodedStub } from '@grove/client/dist/stubs';
+import { callUnary } from '@grove/client/stub-calls';
+import { encodedStub } from '@grove/client/stubs';
 import type { MethodName } from '@grove/wire';
 
 /** Makes one unary call with an encoded request, and leaves the channel open. `path` is `/SERVICE/METHOD`. */

@@ -9,7 +9,7 @@ import {
   type EventDetails,
   type OperationResult,
 } from '@grove/wire';
-import { TestCluster } from '../../packages/engine/src/testing/test-cluster';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import { codes, nameOf, type Code } from './codes';
 
 /** The result of a request. `ended` is set if the stream closed before a response arrived. */

@@ -2,9 +2,9 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import * as wire from '@grove/wire';
 import { Enum, Root, Type } from 'protobufjs';
-import { stubOf } from '../../packages/client/src/stubs';
+import { stubOf } from '@grove/client/stubs';
 import rules from '../../packages/wire/generator/rules.cjs';
-import { routes } from '../../services/replica/src/grpc/unary-method';
+import { routes } from '@grove/replica/internal/grpc/unary-method';
 
 // protobufjs fills in every field that proto/ declares, so a new field is tested without being listed here.
 const protoRoot = join(__dirname, '../../proto');

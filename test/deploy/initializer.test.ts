@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
-import { podsAsMembers } from '@grove/replica/dist/configuration/stateful-set';
-import { Initializer } from '@grove/replica/dist/kubernetes/initializer';
+import { podsAsMembers } from '@grove/replica/internal/configuration/stateful-set';
+import { Initializer } from '@grove/replica/internal/kubernetes/initializer';
 import { KubernetesApi } from './kubernetes-api';
 
 describe("a pod's initializer", () => {

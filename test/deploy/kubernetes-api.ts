@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { apiServerAddress, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
+import { apiServerAddress, type StatefulSet } from '@grove/replica/internal/configuration/stateful-set';
 
 interface Issued {
   readonly cert: Buffer;
@@ -17,7 +17,7 @@ interface Authority {
   issue(subject: string, ca: Buffer, validity: object, hosts: readonly string[]): Issued;
 }
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => Authority;
 };
 

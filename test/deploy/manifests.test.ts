@@ -1,4 +1,4 @@
-import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
+import { readConfiguration } from '@grove/replica/internal/configuration/configuration';
 import { withClaimDefaults } from './chart';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
 import { insecure, manifest, podsOf, readManifests, type Manifest } from './manifests';

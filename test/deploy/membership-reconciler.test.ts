@@ -1,7 +1,7 @@
 import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
-import { ClientAddresses } from '@grove/replica/dist/kubernetes/client-address';
-import { MembershipReconciler } from '@grove/replica/dist/kubernetes/membership-reconciler';
-import { PodVolume } from '@grove/replica/dist/kubernetes/pod-volume';
+import { ClientAddresses } from '@grove/replica/internal/kubernetes/client-address';
+import { MembershipReconciler } from '@grove/replica/internal/kubernetes/membership-reconciler';
+import { PodVolume } from '@grove/replica/internal/kubernetes/pod-volume';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { until } from '../cluster/until';
 import { KubernetesApi } from './kubernetes-api';
@@ -13,7 +13,7 @@ interface FakeEngine extends EngineApi {
   readonly membershipCalls: { readonly change: MembershipChange | null }[];
 }
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { FakeEngine } = require('../../services/replica/src/testing/fake-engine.testkit') as { FakeEngine: new () => FakeEngine };
+const { FakeEngine } = require('@grove/replica/testing/fake-engine.testkit') as { FakeEngine: new () => FakeEngine };
 
 const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Membership['members'][number] => ({
   replica,

@@ -1,4 +1,4 @@
-import { PodResolver } from '@grove/replica/dist/kubernetes/pod-resolver';
+import { PodResolver } from '@grove/replica/internal/kubernetes/pod-resolver';
 import { until } from '../cluster/until';
 import { KubernetesApi, type ApiBehavior } from './kubernetes-api';
 

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { ReplicaCounter } from '@grove/replica/dist/kubernetes/replica-count';
+import { ReplicaCounter } from '@grove/replica/internal/kubernetes/replica-count';
 import { KubernetesApi, type ApiBehavior } from './kubernetes-api';
 
 const hasIpv6 = Object.values(networkInterfaces())

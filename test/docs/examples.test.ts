@@ -13,7 +13,7 @@ import { compileFunction } from 'node:vm';
 import * as client from '@grove/client';
 import { startCluster, startReplica, type LocalCluster } from '@grove/local-cluster';
 import * as recipes from '@grove/recipes';
-import { transformSync } from '@swc/core';
+import { transformSync } from 'esbuild';
 import { freePorts } from '../cluster/ports';
 import { repositoryRoot } from '../cluster/repository';
 import { parseExamples, readExamples, type Example } from './examples';
@@ -58,11 +58,7 @@ afterAll(() => replica.stop());
 /** Runs TypeScript with a connected `client` and `grove` in scope, as the guides assume. Returns its output. */
 async function runTypeScript(code: string): Promise<string> {
   const body = code.replace(/^import (.*) from 'grovekeeper';/gm, 'const $1 = grovekeeper;').replace(/^main\(\);/m, 'await main();');
-  const compiled = transformSync(`async function example() {\n${body}\n}`, {
-    swcrc: false,
-    isModule: false,
-    jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
-  });
+  const compiled = transformSync(`async function example() {\n${body}\n}`, { loader: 'ts' });
   const lines: string[] = [];
   const scope = {
     grove,
@@ -227,11 +223,7 @@ test('a "not run" comment applies only to the next block', () => {
 
 test("the README's lock is valid CommonJS, the module format of a project created by `npm init -y`", () => {
   const [lock] = readExamples('README.md').filter(({ language }) => language === 'ts');
-  const { code } = transformSync(lock?.code ?? '', {
-    swcrc: false,
-    jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
-    module: { type: 'commonjs' },
-  });
+  const { code } = transformSync(lock?.code ?? '', { loader: 'ts', format: 'cjs' });
   expect(code).toContain('connectRecipes');
   expect(() => compileFunction(code)).not.toThrow();
 });

@@ -1,7 +1,7 @@
 /**
  * Regenerates the console screenshots in docs/images. Requires Chromium and a current build:
  *
- *     node .config/scripts/setup.mjs && node test/dist/docs/screenshots.js
+ *     node .config/scripts/run.mjs test/docs/screenshots.ts
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

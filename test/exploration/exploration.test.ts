@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { RUN_SOURCES } from '../cluster/repository';
 
-/** The exploration runs as compiled code in a child process, which is faster than Jest's sandbox and confines planted faults. */
-const main = join(__dirname, '..', 'dist', 'exploration', 'main.js');
+/** The exploration runs in a child process, which is faster than Jest's sandbox and confines planted faults. */
+const main = join(__dirname, 'main.ts');
 
 function start(...args: string[]) {
-  const child = spawn(process.execPath, [main, ...args]);
+  const child = spawn(process.execPath, [...RUN_SOURCES, main, ...args]);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
   return { child, ended: once(child, 'close').then(([status]) => ({ status: status as number | null, output })) };

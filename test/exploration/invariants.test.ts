@@ -1,4 +1,4 @@
-import { configOfIds } from '@grove/raft/dist/testing/cluster';
+import { configOfIds } from '@grove/raft/testing/cluster';
 import { EMPTY_HISTORY, extend, type Observation } from './invariants';
 
 const blocks = (...chains: number[]) => chains.map((chain) => ({ term: 1, chain }));

@@ -21,9 +21,9 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
 
 /** A damaged log counts as repaired at the commit index of any append, wherever the leader's log ends. */
 function repairAtCommitIndex(): void {
-  raftModuleExporting('commit.js', 'indexToAnnounce').indexToAnnounce = (_: unknown, progress: { announcedIndex: number }) =>
+  raftModuleExporting('commit', 'indexToAnnounce').indexToAnnounce = (_: unknown, progress: { announcedIndex: number }) =>
     progress.announcedIndex;
-  raftModuleExporting('commit.js', 'learnRepairTarget').learnRepairTarget = (
+  raftModuleExporting('commit', 'learnRepairTarget').learnRepairTarget = (
     following: { learnedCommit: number; leaderEnd: number },
     { commitIndex, announcedIndex = 0 }: Extract<Message, { type: 'append' }>,
   ): void => {
@@ -34,10 +34,10 @@ function repairAtCommitIndex(): void {
 
 /** A replica does not record its vote. */
 function forgetVotes(): void {
-  (raftModuleExporting('core.js', 'Core').Core as { prototype: { vote: () => void } }).prototype.vote = () => undefined;
+  (raftModuleExporting('core', 'Core').Core as { prototype: { vote: () => void } }).prototype.vote = () => undefined;
 }
 
 /** The leader serves a read without waiting for a quorum to answer a heartbeat round. */
 function skipReadConfirmation(): void {
-  raftModuleExporting('heartbeat.js', 'confirmedRound').confirmedRound = () => Infinity;
+  raftModuleExporting('heartbeat', 'confirmedRound').confirmedRound = () => Infinity;
 }

@@ -11,8 +11,8 @@ import {
   type RaftOptions,
   type ReplicaId,
 } from '@grove/raft';
-import { configOfIds } from '@grove/raft/dist/testing/cluster';
-import { testSealer } from '@grove/raft/dist/testing/sealer';
+import { configOfIds } from '@grove/raft/testing/cluster';
+import { testSealer } from '@grove/raft/testing/sealer';
 import type { Bounds, LimitedEvent } from './bounds';
 import type { Observation } from './invariants';
 import { deepFreeze } from './state-codec';

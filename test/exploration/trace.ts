@@ -1,5 +1,5 @@
 import type { Input } from '@grove/raft';
-import { configText, messageText } from '@grove/raft/dist/testing/trace';
+import { configText, messageText } from '@grove/raft/testing/trace';
 import type { Action } from './replica';
 import type { Step } from './replica-steps';
 

@@ -1,6 +1,6 @@
 import { OperationField, encodeOperation } from '@grove/wire';
-import { TestClient, create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient, create } from '@grove/engine/testing/test-client';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import { expectThat, type Target } from './target';
 import { operationsOf, sessionFrame } from './wire-targets';
 

@@ -1,13 +1,13 @@
 import { MigrationError } from '@grove/migration';
-import { FILE_HEADER_BYTES, classify, intactRecords } from '@grove/migration/dist/files/log-file';
-import { SnapshotParser } from '@grove/migration/dist/files/snapshot-file';
-import { decodeTransaction } from '@grove/migration/dist/files/transaction';
-import { Replay } from '@grove/migration/dist/state/replay';
-import { SnapshotBuilder } from '@grove/migration/dist/state/snapshot-builder';
-import { FakeLeader, type FakeTransaction } from '@grove/migration/dist/testing/fake-leader';
-import { FakeServer } from '@grove/migration/dist/testing/fake-server';
-import { randomRequest } from '@grove/migration/dist/testing/random-requests';
-import { encodeSnapshot } from '@grove/migration/dist/testing/snapshot-writer';
+import { FILE_HEADER_BYTES, classify, intactRecords } from '@grove/migration/internal/files/log-file';
+import { SnapshotParser } from '@grove/migration/internal/files/snapshot-file';
+import { decodeTransaction } from '@grove/migration/internal/files/transaction';
+import { Replay } from '@grove/migration/internal/state/replay';
+import { SnapshotBuilder } from '@grove/migration/internal/state/snapshot-builder';
+import { FakeLeader, type FakeTransaction } from '@grove/migration/testing/fake-leader';
+import { FakeServer } from '@grove/migration/testing/fake-server';
+import { randomRequest } from '@grove/migration/testing/random-requests';
+import { encodeSnapshot } from '@grove/migration/testing/snapshot-writer';
 import { SeededRandom } from '@grove/test-kit';
 import { expectThat, type Target } from './target';
 

@@ -1,6 +1,6 @@
 import type { PeerChannel } from '@grove/engine';
-import { TestClient, create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient, create } from '@grove/engine/testing/test-client';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import { mutated } from './mutation';
 import type { SeededRandom } from '@grove/test-kit';
 import { expectThat, type Target } from './target';

@@ -1,5 +1,5 @@
 import type { Block } from '@grove/raft';
-import { BlockFile } from '@grove/replica/dist/disk/retained-log/block-file';
+import { BlockFile } from '@grove/replica/internal/disk/retained-log/block-file';
 import { blockCodec, endOf, LOG_ORIGIN } from '@grove/storage';
 import { corpusOf } from './fuzzer';
 import { expectThat, type Target } from './target';

@@ -1,5 +1,5 @@
 import { UnsupportedSnapshotFormatError, SnapshotLoader, type Tree } from '@grove/tree';
-import { TreeDriver, TEST_LIMITS } from '@grove/tree/dist/testing/tree-driver';
+import { TreeDriver, TEST_LIMITS } from '@grove/tree/testing/tree-driver';
 import { expectThat, type Target } from './target';
 
 function chunksOf(tree: Pick<Tree, 'beginSnapshot'>): { chunks: Uint8Array[]; zxid: number; digest: string } {

@@ -1,4 +1,4 @@
-import { run } from '@grove/cli/dist/program';
+import { run } from '@grove/cli/internal/program';
 import { encodeControl, rpcNameOf, unaryKinds } from '@grove/wire';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { processUsage } from '../cluster/server-process';

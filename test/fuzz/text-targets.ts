@@ -1,9 +1,9 @@
-import { parseAcl } from '@grove/cli/dist/input/acl-text';
-import { CliError } from '@grove/cli/dist/errors/cli-error';
-import { normalizeAddress, distinguishedName } from '@grove/replica/dist/connections/caller-identity';
-import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
-import { environmentName, settingGroups } from '@grove/replica/dist/configuration/settings';
-import { parseIdentity } from '@grove/tree/dist/state/identity';
+import { parseAcl } from '@grove/cli/internal/input/acl-text';
+import { CliError } from '@grove/cli/internal/errors/cli-error';
+import { normalizeAddress, distinguishedName } from '@grove/replica/internal/connections/caller-identity';
+import { readConfiguration } from '@grove/replica/internal/configuration/configuration';
+import { environmentName, settingGroups } from '@grove/replica/internal/configuration/settings';
+import { parseIdentity } from '@grove/tree/internal/state/identity';
 import { expectThat, type Target } from './target';
 
 function textOf(input: Uint8Array): string {

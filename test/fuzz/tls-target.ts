@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { ConfigurationError } from '@grove/replica/dist/configuration/configuration-error';
-import { readTls } from '@grove/replica/dist/configuration/tls';
+import { ConfigurationError } from '@grove/replica/internal/configuration/configuration-error';
+import { readTls } from '@grove/replica/internal/configuration/tls';
 import { expectThat, type Target } from './target';
 
 /** A test certificate whose private key was discarded. */

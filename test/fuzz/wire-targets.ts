@@ -30,8 +30,8 @@ import {
   OperationReader,
 } from '@grove/wire';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
-import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';
-import { randomValues } from '@grove/wire/dist/testing/random-values';
+import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/internal/consensus/peer-codec';
+import { randomValues } from '@grove/wire/testing/random-values';
 import { expectThat, type Target } from './target';
 
 const SECRET = new Uint8Array(16).fill(7);

@@ -2,11 +2,11 @@ import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import { TestClient, create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
-import { ZooKeeperConnection } from '@grove/replica/dist/zookeeper/connection';
-import { ShownSessionIds } from '@grove/replica/dist/zookeeper/shown-session-ids';
-import { ConnectionStatistics, ServerStatistics } from '@grove/replica/dist/zookeeper/statistics';
+import { TestClient, create } from '@grove/engine/testing/test-client';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
+import { ZooKeeperConnection } from '@grove/replica/internal/zookeeper/connection';
+import { ShownSessionIds } from '@grove/replica/internal/zookeeper/shown-session-ids';
+import { ConnectionStatistics, ServerStatistics } from '@grove/replica/internal/zookeeper/statistics';
 import {
   AddWatchMode,
   JuteReader,

@@ -1,6 +1,6 @@
-import type { RecipeServiceDeps } from '@grove/recipe-service/dist/deps';
-import { HoldCall } from '@grove/recipe-service/dist/hold-call';
-import type { Task } from '@grove/recipe-service/dist/task';
+import type { RecipeServiceDeps } from '@grove/recipe-service/internal/deps';
+import { HoldCall } from '@grove/recipe-service/internal/hold-call';
+import type { Task } from '@grove/recipe-service/internal/task';
 
 interface HoldCallSteps {
   readonly deps: RecipeServiceDeps;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect as connectTcp } from 'node:net';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { pause } from '../cluster/until';
 
 const PATH = '/counter';

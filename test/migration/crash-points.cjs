@@ -6,13 +6,14 @@ const { writeSync } = require('node:fs');
 const files = require('node:fs/promises');
 const { basename } = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { StateImporter } = require('@grove/client/dist/state-importer');
-const commands = require('@grove/migration/dist/migrate/run/operator-command');
+require('../../.config/register.cjs');
+const { StateImporter } = require('@grove/client/state-importer');
+const commands = require('@grove/migration/internal/migrate/run/operator-command');
 
-// The modules in a bundle cannot be replaced, so the command runs from the compiler's output.
+// The modules in a bundle cannot be replaced, so the command runs from its sources.
 require.cache[require.resolve('../../services/cli/dist/grove.js')] = /** @type {NodeJS.Module} */ ({
   loaded: true,
-  exports: { launch: require('../../services/cli/dist/main').main },
+  exports: { launch: require('@grove/cli/internal/main').main },
 });
 
 let count = 0;

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { ZOOKEEPER_VERSIONS, zooKeeperOf } from './ensemble';
 import { Histories } from './histories/history';
 
-const HELP = `node test/dist/migration/histories-main.js [options]
+const HELP = `node .config/scripts/run.mjs test/migration/histories-main.ts [options]
 
 Runs random writes on a real three-server ZooKeeper while servers are killed, converts its files
 throughout, and compares the result with what ZooKeeper returns to a client. A seed determines the

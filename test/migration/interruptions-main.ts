@@ -3,7 +3,7 @@ import { zooKeeperOf } from './ensemble';
 import { InterruptedMigrations } from './interruptions';
 
 /**
- * Usage: `node test/dist/migration/interruptions-main.js [--seeds N] [--from S] [--servers 1|3]`. Each seed interrupts both directions once.
+ * Usage: `node .config/scripts/run.mjs test/migration/interruptions-main.ts [--seeds N] [--from S] [--servers 1|3]`. Each seed interrupts both directions once.
  * Consecutive seeds interrupt at consecutive points, and by default there are enough seeds for all points.
  */
 async function main(): Promise<void> {

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { RUN_SOURCES } from '../cluster/repository';
 import { zooKeeperOf } from './ensemble';
 
 const NAME = 'the two systems never both acknowledge a write, wherever either direction is interrupted, and a rerun finishes';
-const PROGRAM = join(__dirname, '..', 'dist', 'migration', 'interruptions-main.js');
+const PROGRAM = join(__dirname, 'interruptions-main.ts');
 
 const found = zooKeeperOf('3.9');
 
@@ -12,7 +13,7 @@ else {
   test(
     NAME,
     () => {
-      const output = execFileSync(process.execPath, [PROGRAM, '--servers', '1'], { encoding: 'utf8' });
+      const output = execFileSync(process.execPath, [...RUN_SOURCES, PROGRAM, '--servers', '1'], { encoding: 'utf8' });
       expect(output).toMatch(/ seeds, 0 violations\n$/);
       for (const point of [
         'after --stop-command',

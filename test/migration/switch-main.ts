@@ -5,7 +5,7 @@ import { PAUSE_MAX_MS, switchUnderLoad } from './switch';
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
-const HELP = `node test/dist/migration/switch-main.js [--znodes N]
+const HELP = `node .config/scripts/run.mjs test/migration/switch-main.ts [--znodes N]
 
 Switches Kafka, SolrCloud and Curator from ZooKeeper to Grove and back, under load. Checks that no session expires, no leader changes, no
 acknowledged write is lost, and that the switch to Grove pauses writes for at most ${PAUSE_MAX_MS} ms. Requires a JDK and Maven.

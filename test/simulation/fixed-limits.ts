@@ -10,22 +10,22 @@ export interface FixedLimits {
 }
 
 const load = createRequire(__filename);
-const requestIds = load('@grove/tree/dist/state/request-ids') as {
+const requestIds = load('@grove/tree/internal/state/request-id-limits') as {
   REQUEST_IDS_MAX: number;
   REQUEST_ID_KEPT_MS: number;
   REQUEST_ID_KEPT_MS_MIN: number;
 };
-const preference = load('@grove/engine/dist/consensus/leader-preference') as { STABLE_MS: number };
+const preference = load('@grove/engine/internal/defaults') as { PREFERRED_VOTER_STABLE_MS: number };
 
 const MINIMUM_SHARE = requestIds.REQUEST_ID_KEPT_MS_MIN / requestIds.REQUEST_ID_KEPT_MS;
 
 export const PRODUCTION_LIMITS: FixedLimits = {
   requestIdsMax: requestIds.REQUEST_IDS_MAX,
   requestIdKeptMs: requestIds.REQUEST_ID_KEPT_MS,
-  preferenceWaitMs: preference.STABLE_MS,
+  preferenceWaitMs: preference.PREFERRED_VOTER_STABLE_MS,
 };
 
-/** Calls `run` with the compiled modules patched to use these limits, so that a fault of a few seconds can outlast them. */
+/** Calls `run` with the modules patched to use these limits, so that a fault of a few seconds can outlast them. */
 export function withLimits<T>(limits: FixedLimits, run: () => T): T {
   setLimits(limits);
   try {
@@ -39,5 +39,5 @@ function setLimits({ requestIdsMax, requestIdKeptMs, preferenceWaitMs }: FixedLi
   requestIds.REQUEST_IDS_MAX = requestIdsMax;
   requestIds.REQUEST_ID_KEPT_MS = requestIdKeptMs;
   requestIds.REQUEST_ID_KEPT_MS_MIN = requestIdKeptMs * MINIMUM_SHARE;
-  preference.STABLE_MS = preferenceWaitMs;
+  preference.PREFERRED_VOTER_STABLE_MS = preferenceWaitMs;
 }

@@ -1,4 +1,4 @@
-import { NO_DATA } from '@grove/tree/dist/testing/reference-tree';
+import { NO_DATA } from '@grove/tree/testing/reference-tree';
 import type { EventDetails, Operation, OperationResult, WatchEventType } from '@grove/wire';
 
 export interface ObservedResponse {

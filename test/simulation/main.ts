@@ -1,5 +1,4 @@
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PLANTED_FAULTS } from './plan';
 import { pinSeeds } from './planted/pinned-seeds';
@@ -139,7 +138,7 @@ async function main(): Promise<number> {
   if (options.trace) return traceSeed(options);
   if (options.pin) {
     const faults = PLANTED_FAULTS.filter((fault) => options.planted === null || fault === options.planted);
-    return (await pinSeeds(join(__dirname, '..', '..', 'simulation'), faults, options.jobs)) ? 0 : 1;
+    return (await pinSeeds(__dirname, faults, options.jobs)) ? 0 : 1;
   }
   const startedAt = performance.now();
   let lastProgressAt = startedAt;

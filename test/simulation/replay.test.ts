@@ -1,5 +1,5 @@
 import { Feature } from '@grove/tree';
-import { ReferenceTree } from '@grove/tree/dist/testing/reference-tree';
+import { ReferenceTree } from '@grove/tree/testing/reference-tree';
 import { encodeBlockBody } from '@grove/wire';
 import type { DurableBlock } from './environment/durable-log';
 import { replay } from './replay';

@@ -1,5 +1,5 @@
 import { Feature } from '@grove/tree';
-import { ReferenceTree, type ReferenceAnswer, type ReferenceChange, type ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
+import { ReferenceTree, type ReferenceAnswer, type ReferenceChange, type ReferenceListing } from '@grove/tree/testing/reference-tree';
 import {
   EntryKind,
   ErrorCode,

@@ -1,5 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { RUN_SOURCES } from '../cluster/repository';
 import type { SeedOutcome, SeedTask } from './scenario';
 import type { ScenarioName } from './scenario-table';
 import { Summary, type FoundViolation } from './summary';
@@ -14,8 +15,8 @@ export interface RunOptions {
   readonly onOutcome?: (outcome: SeedOutcome, summary: Summary) => void;
 }
 
-/** Tests load this file from source, but workers run compiled code, which is several times faster than Jest's sandbox. */
-const WORKER_FILE = join(__filename.endsWith('.ts') ? join(__dirname, '..', 'dist', 'simulation') : __dirname, 'worker.js');
+/** Seeds run several times faster in a worker process than in Jest's sandbox. */
+const WORKER_FILE = join(__dirname, 'worker.ts');
 
 /**
  * Most objects live for only milliseconds, so the young generation is large. Optimized code is kept from one seed to the next, and no core is
@@ -32,7 +33,10 @@ export class Worker {
   private onOutcome: (outcome: SeedOutcome) => void = () => undefined;
 
   constructor(scenario: ScenarioName) {
-    this.process = fork(WORKER_FILE, [scenario], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], execArgv: WORKER_NODE_ARGS });
+    this.process = fork(WORKER_FILE, [scenario], {
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      execArgv: [...RUN_SOURCES, ...WORKER_NODE_ARGS],
+    });
     this.process.on('message', (outcome: SeedOutcome) => this.onOutcome(outcome));
     this.exit = new Promise((resolve, reject) => {
       this.process.once('error', reject);

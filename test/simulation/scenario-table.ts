@@ -75,10 +75,10 @@ export async function runTask(scenario: Scenario, task: SeedTask): Promise<SeedO
 }
 
 async function loadCluster(): Promise<Scenario> {
-  const { LockRun } = await import('./scenarios/lock-run.js');
-  const { PLANTED_FAULTS } = await import('./plan.js');
-  const { plant } = await import('./planted/planted-faults.js');
-  const { runSeed } = await import('./simulation.js');
+  const { LockRun } = await import('./scenarios/lock-run.ts');
+  const { PLANTED_FAULTS } = await import('./plan.ts');
+  const { plant } = await import('./planted/planted-faults.ts');
+  const { runSeed } = await import('./simulation.ts');
   const switchTo = faultSwitch(PLANTED_FAULTS, plant);
   return {
     faults: PLANTED_FAULTS,
@@ -94,9 +94,9 @@ async function loadCluster(): Promise<Scenario> {
 }
 
 async function loadTimeliness(): Promise<Scenario> {
-  const { PLANTED_FAULTS } = await import('./plan.js');
-  const { plant } = await import('./planted/planted-faults.js');
-  const { runTimeliness } = await import('./timeliness/timeliness-run.js');
+  const { PLANTED_FAULTS } = await import('./plan.ts');
+  const { plant } = await import('./planted/planted-faults.ts');
+  const { runTimeliness } = await import('./timeliness/timeliness-run.ts');
   const switchTo = faultSwitch(PLANTED_FAULTS, plant);
   return {
     faults: PLANTED_FAULTS,
@@ -109,8 +109,8 @@ async function loadTimeliness(): Promise<Scenario> {
 }
 
 async function loadLock(): Promise<Scenario> {
-  const { plantRenewalFault } = await import('../locks/plant-renewal-fault.js');
-  const { LockRun } = await import('./scenarios/lock-run.js');
+  const { plantRenewalFault } = await import('../locks/plant-renewal-fault.ts');
+  const { LockRun } = await import('./scenarios/lock-run.ts');
   const faults = ['deleted-lock-renewed'];
   const switchTo = faultSwitch(faults, plantRenewalFault);
   return {
@@ -123,7 +123,7 @@ async function loadLock(): Promise<Scenario> {
 }
 
 async function loadHold(): Promise<Scenario> {
-  const { HoldRun } = await import('./scenarios/hold-run.js');
+  const { HoldRun } = await import('./scenarios/hold-run.ts');
   return {
     faults: ['validity-exceeded'],
     run: ({ seed, planted, isTraced }) => complete(new HoldRun(seed, planted === null ? 1 : PLANTED_VALIDITY_FACTOR, isTraced)),
@@ -131,7 +131,7 @@ async function loadHold(): Promise<Scenario> {
 }
 
 async function loadRecipes(): Promise<Scenario> {
-  const { RecipesRun } = await import('./scenarios/recipes-run.js');
+  const { RecipesRun } = await import('./scenarios/recipes-run.ts');
   return {
     faults: ['session-never-suspended'],
     run: ({ seed, planted, isTraced }) => complete(new RecipesRun(seed, planted !== null, isTraced)),
@@ -139,18 +139,18 @@ async function loadRecipes(): Promise<Scenario> {
 }
 
 async function loadImport(): Promise<Scenario> {
-  const { ImportRun } = await import('./scenarios/import-run.js');
+  const { ImportRun } = await import('./scenarios/import-run.ts');
   return { faults: [], run: ({ seed, isTraced }) => complete(new ImportRun(seed, isTraced)) };
 }
 
 async function loadRecovery(): Promise<Scenario> {
-  const { RecoveryRun } = await import('./scenarios/recovery-run.js');
+  const { RecoveryRun } = await import('./scenarios/recovery-run.ts');
   return { faults: [], run: ({ seed, isTraced }) => complete(new RecoveryRun(seed, isTraced)) };
 }
 
 async function loadSubtree(): Promise<Scenario> {
-  const { SUBTREE_FAULTS } = await import('./scenarios/subtree-faults.js');
-  const { SubtreeRun } = await import('./scenarios/subtree-run.js');
+  const { SUBTREE_FAULTS } = await import('./scenarios/subtree-faults.ts');
+  const { SubtreeRun } = await import('./scenarios/subtree-run.ts');
   return {
     faults: Object.keys(SUBTREE_FAULTS),
     run: ({ seed, planted, isTraced }) => complete(new SubtreeRun(seed, planted as keyof typeof SUBTREE_FAULTS | null, isTraced)),
@@ -158,9 +158,9 @@ async function loadSubtree(): Promise<Scenario> {
 }
 
 async function loadHistory(): Promise<Scenario> {
-  const { PLANTED_HISTORY_FAULTS, plantHistoryFault } = await import('./scenarios/history-faults.js');
-  const { observeRecorders } = await import('./scenarios/history-replica.js');
-  const { HistoryRun } = await import('./scenarios/history-run.js');
+  const { PLANTED_HISTORY_FAULTS, plantHistoryFault } = await import('./scenarios/history-faults.ts');
+  const { observeRecorders } = await import('./scenarios/history-replica.ts');
+  const { HistoryRun } = await import('./scenarios/history-run.ts');
   observeRecorders();
   const switchTo = faultSwitch(PLANTED_HISTORY_FAULTS, plantHistoryFault);
   return {
@@ -176,9 +176,9 @@ async function loadHistory(): Promise<Scenario> {
 }
 
 async function loadBackup(): Promise<Scenario> {
-  await import('./scenarios/backup-zlib.js');
-  const { BACKUP_FAULTS } = await import('./scenarios/backup-planted.js');
-  const { BackupRun } = await import('./scenarios/backup-run.js');
+  await import('./scenarios/backup-zlib.ts');
+  const { BACKUP_FAULTS } = await import('./scenarios/backup-planted.ts');
+  const { BackupRun } = await import('./scenarios/backup-run.ts');
   return {
     faults: Object.keys(BACKUP_FAULTS),
     run: async ({ seed, planted, isTraced }) => {

@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { RUN_SOURCES } from '../cluster/repository';
 import { runSeeds, seedRange } from './runner';
 import { describeViolation } from './summary';
 
@@ -12,12 +12,7 @@ import { describeViolation } from './summary';
  */
 const SEEDS = 60;
 const from = 1;
-const built = join(__dirname, '..', 'dist', 'simulation');
-
-beforeAll(() => {
-  if (!existsSync(join(built, 'worker.js')))
-    throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
-});
+const MAIN = [...RUN_SOURCES, join(__dirname, 'main.ts')];
 
 test(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, async () => {
   const summary = await runSeeds('cluster', seedRange(from, SEEDS), { jobs: 2 });
@@ -54,7 +49,7 @@ test.failing.each([["a dead client's session expires in time if its follower los
 describe('the simulation', () => {
   it('produces an identical trace for the same seed', async () => {
     const trace = (): Promise<{ stdout: string }> =>
-      promisify(execFile)(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], { maxBuffer: 1 << 28 });
+      promisify(execFile)(process.execPath, [...MAIN, '--trace', '--from', '7'], { maxBuffer: 1 << 28 });
     const [first, second] = await Promise.all([trace(), trace()]);
     expect(first.stdout.length).toBeGreaterThan(100_000);
     expect(second.stdout).toBe(first.stdout);
@@ -65,7 +60,7 @@ describe('the simulation', () => {
     ['--scenario locks', '--scenario must be one of cluster, '],
     ['--scenario hold --plant vote-forgotten', '--plant must be one of validity-exceeded'],
   ])('rejects %s with exit code 2', (args, message) => {
-    const { status, stderr } = spawnSync(process.execPath, [join(built, 'main.js'), ...args.split(' ')], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, [...MAIN, ...args.split(' ')], { encoding: 'utf8' });
     expect(status).toBe(2);
     expect(stderr).toContain(message);
   });

@@ -8,10 +8,10 @@ import { S3Server } from '../cluster/s3-server';
 import type { CertificateFiles } from '../cluster/test-certificates';
 
 /* eslint-disable @typescript-eslint/no-require-imports -- the test kits are not compiled */
-const { TestSigner } = require('../../services/replica/src/testing/signer.testkit') as {
+const { TestSigner } = require('@grove/replica/testing/signer.testkit') as {
   TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
 };
-const { FakeS3 } = require('../../packages/continuous-backup/src/storage/fake-s3.testkit') as {
+const { FakeS3 } = require('@grove/continuous-backup/internal/storage/fake-s3.testkit') as {
   FakeS3: { start(): Promise<{ readonly endpoint: string; accessKey: string; close(): void }> };
 };
 /* eslint-enable @typescript-eslint/no-require-imports */

@@ -25,7 +25,7 @@ export class Bystander {
   }
 
   static async start(endpoint: string, path: string): Promise<Bystander> {
-    const bystander = new Bystander(fork(join(__dirname, 'bystander-process.js'), [endpoint, path]));
+    const bystander = new Bystander(fork(join(__dirname, 'bystander-process.ts'), [endpoint, path]));
     await bystander.report();
     return bystander;
   }

@@ -11,7 +11,7 @@ function* sectionsOf(command, parents) {
 }
 
 export function cliPage(load) {
-  const { describeProgram } = load('services/cli/dist/program.js');
+  const { describeProgram } = load('@grove/cli/internal/program');
   return page(
     'Command line',
     'This page is the `--help` of every `grove` subcommand. For an introduction, see the [guide](../guides/cli.md).',

@@ -12,13 +12,13 @@ const OTHER_CAUSES = {
 };
 
 /**
- * @param {NodeJS.Require} load Loads a module by its path in the repository.
+ * @param {NodeJS.Require} load
  * @param {(path: string) => string} read
  * @returns {string}
  */
 export function errorsPage(load, read) {
-  const { CauseMessage, ErrorCode, GrpcStatus, grpcStatusOf } = load('packages/wire');
-  const { root } = load('node_modules/protobufjs').parse(read('proto/grove/v1/coordination.proto'), { alternateCommentMode: true });
+  const { CauseMessage, ErrorCode, GrpcStatus, grpcStatusOf } = load('@grove/wire');
+  const { root } = load('protobufjs').parse(read('proto/grove/v1/coordination.proto'), { alternateCommentMode: true });
   const { values, comments } = root.lookupEnum('grove.v1.ErrorCode');
   /** @type {(names: Record<string, number>, number: number) => string | undefined} */
   const nameOf = (names, number) => Object.keys(names).find((name) => names[name] === number);

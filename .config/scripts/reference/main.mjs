@@ -1,8 +1,9 @@
-/** Generates the pages of docs/reference from the built source. With `--check`, fails if a page is out of date instead. */
+/** Generates the pages of docs/reference from the source. With `--check`, fails if a page is out of date instead. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ensureCompiled, repositoryRoot } from '../setup.mjs';
+import '../../register.cjs';
+import { repositoryRoot } from '../setup.mjs';
 import { alertsPage } from './alerts.mjs';
 import { cliPage } from './cli.mjs';
 import { errorsPage } from './errors.mjs';
@@ -18,10 +19,9 @@ const pages = {
   errors: errorsPage,
   'typescript-api': typescriptApiPage,
 };
-const load = (path) => createRequire(import.meta.url)(join(repositoryRoot, path));
+const load = createRequire(import.meta.url);
 const read = (path) => readFileSync(join(repositoryRoot, path), 'utf8');
 
-await ensureCompiled('services/replica', 'services/cli');
 for (const [name, generate] of Object.entries(pages)) {
   const path = `docs/reference/${name}.md`;
   const text = await generate(load, read);

@@ -19,7 +19,7 @@ function valuesOf(setting) {
 }
 
 export function settingsPage(load) {
-  const { settingGroups, environmentName } = load('services/replica/dist/configuration/settings.js');
+  const { settingGroups, environmentName } = load('@grove/replica/internal/configuration/settings');
   const row = ([name, setting]) => [
     `${code(`--${name}`)} ${code(environmentName(name))}`,
     defaultOf(name, setting),

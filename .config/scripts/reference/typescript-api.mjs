@@ -1,29 +1,20 @@
-import { join } from 'node:path';
-import { repositoryRoot } from '../setup.mjs';
+import { declarationsOf } from '../library/declarations.mjs';
 import { code, codeBlock, page, prose } from './markdown.mjs';
 
-/**
- * The workspace packages that make up the published `grovekeeper` package, and the names that are re-exported from each of them (default:
- * all exports).
- */
-const PACKAGES = [
-  { title: 'Client', name: 'client' },
-  { title: 'Recipes', name: 'recipes' },
-  {
-    title: 'Local clusters for tests',
-    name: 'local-cluster',
-    only: ['startCluster', 'startReplica', 'StartError', 'ClusterOptions', 'LocalCluster', 'LocalReplica', 'ReplicaOptions'],
-  },
-];
+/** The parts of the `grovekeeper` package, by section title. */
+const ENTRIES = {
+  Client: 'packages/client/src/index.ts',
+  Recipes: 'packages/recipes/src/index.ts',
+  'Local clusters for tests': '.config/scripts/library/local-cluster.ts',
+};
 
-export function typescriptApiPage(load) {
-  const ts = load('node_modules/typescript');
-  const entryOf = (name) => join(repositoryRoot, 'packages', name, 'dist', 'index.d.ts');
-  const program = ts.createProgram(
-    PACKAGES.map(({ name }) => entryOf(name)),
-    { module: ts.ModuleKind.Node16, types: [], noLib: true },
-  );
-  const checker = program.getTypeChecker();
+export async function typescriptApiPage(load) {
+  const ts = load('typescript');
+  const texts = await declarationsOf(Object.values(ENTRIES));
+  const files = new Map(texts.map((text, n) => [`${n}.d.ts`, ts.createSourceFile(`${n}.d.ts`, text, ts.ScriptTarget.Latest, true)]));
+  const options = { types: [], noLib: true, noResolve: true };
+  const host = { ...ts.createCompilerHost(options), getSourceFile: (name) => files.get(name) };
+  const checker = ts.createProgram([...files.keys()], options, host).getTypeChecker();
   const printer = ts.createPrinter({ removeComments: true });
 
   const isPublic = (node) =>
@@ -32,13 +23,13 @@ export function typescriptApiPage(load) {
   const signatureOf = (node) =>
     printer
       .printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
-      .replace(/^(export )?(declare )?|readonly (?=\w+\??:)|import\("[^"]*"\)\.|;$/g, '');
+      .replace(/^(export )?(declare )?|readonly (?=\w+\??:)|(?<=\w)\$\d+|;$/g, '');
   const commentOf = (node) => {
     const text = ts.getJSDocCommentsAndTags(node).at(-1)?.getText() ?? '';
     return prose(
       text
         .slice('/**'.length, -'*/'.length)
-        .replace(/^ *\* ?/gm, '')
+        .replace(/^[ \t]*\* ?/gm, '')
         .replace(/\{@link ([^}]+)\}/g, '`$1`')
         .replace(/@(\w)(\w+)/g, labelOfTag),
     ).trim();
@@ -54,10 +45,9 @@ export function typescriptApiPage(load) {
     return [commentOf(node), bases.length === 0 ? '' : `Extends ${bases.join(', ')}.`, members.join('\n')];
   };
 
-  const sections = PACKAGES.flatMap(({ title, name, only }) => {
-    const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entryOf(name))));
+  const sections = Object.keys(ENTRIES).flatMap((title, n) => {
+    const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(files.get(`${n}.d.ts`)));
     const entries = exported
-      .filter((symbol) => only?.includes(symbol.name) ?? true)
       .sort((one, other) => (one.name.toLowerCase() < other.name.toLowerCase() ? -1 : 1))
       .flatMap((symbol) => {
         const { declarations } = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;

@@ -1,7 +1,7 @@
 /** Finds the tests that depend on a file. Imports of types do not count, because the type check covers them. */
 import { readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
-import config from '../../jest.config.cjs';
+import { join, posix, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { sourceFiles } from '../../jest/projects.cjs';
 import { repositoryRoot } from '../setup.mjs';
 
@@ -9,19 +9,18 @@ const typeImport = /^(import|export) type [^;]*;/gm;
 const specifier = /\b(?:from |import |(?:import|require\w*(?:<.*>)?)\()'([^']+)'/g;
 /** A test that reads or starts a file has the end of its path in a string, such as `'slow-resolver.cjs'`. */
 const fileName = /'(?:[.]+\/)*([\w./-]+[.]\w+)'/g;
-const mappings = Object.entries(config.projects[0].moduleNameMapper).map(([pattern, path]) => [new RegExp(pattern), path]);
 const known = new Set(sourceFiles);
 
 /**
- * Resolves an import as jest does. Returns undefined for a library.
+ * Resolves an import to a source file. Returns undefined for a library.
  * @param {string} name
  * @param {string} importer
  * @returns {string | undefined}
  */
 function resolve(name, importer) {
-  const mapping = mappings.find(([pattern]) => pattern.test(name));
-  const mapped = mapping === undefined ? name : name.replace(mapping[0], mapping[1]);
-  const path = mapped.startsWith('.') ? posix.join(posix.dirname(importer), mapped) : mapped.replace('<rootDir>/', '');
+  const path = name.startsWith('@grove/')
+    ? relative(repositoryRoot, fileURLToPath(import.meta.resolve(name)))
+    : posix.join(posix.dirname(importer), name);
   return ['', '.ts', '.tsx', '/index.ts'].map((suffix) => path + suffix).find((file) => known.has(file));
 }
 

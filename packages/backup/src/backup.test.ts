@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { SnapshotLoader } from '@grove/tree';
-import { TEST_LIMITS, TreeDriver } from '../../tree/src/testing/tree-driver';
+import { TEST_LIMITS, TreeDriver } from '@grove/tree/testing/tree-driver';
 import { BackupError, openBackup, writeBackup, type BackupHeader } from './index';
 
 let directory: string;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Feature } from '@grove/tree';
-import { TreeDriver } from '../../tree/src/testing/tree-driver';
+import { TreeDriver } from '@grove/tree/testing/tree-driver';
 import { SavedState, openBackup, sizesOf, writeBackup } from './index';
 
 const bob = [{ rights: 31, identity: { scheme: 'digest', id: `bob:${'a'.repeat(27)}=` } }];

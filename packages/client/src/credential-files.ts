@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cleanSetting } from '@grove/wire';
-import { NOT_TEXT, decodeTextFile } from '@grove/wire/dist/encoding/text-file';
+import { NOT_TEXT, decodeTextFile } from '@grove/wire/encoding/text-file';
 import type { AuthOptions, PasswordSource, TokenSource } from './client-options';
 
 /** Reads the credentials that the GROVE_* variables and the CLI's options name. `setting` is the variable or option to name in errors. */

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from '@grove/wire';
-import { decodeTextFile, NOT_PEM_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { decodeTextFile, NOT_PEM_TEXT } from '@grove/wire/encoding/text-file';
 
 export const PEM_START = '-----BEGIN ';
 

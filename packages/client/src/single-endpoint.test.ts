@@ -1,4 +1,4 @@
-import { examine, listSessions, listTraffic, saveSnapshot, serverInfo, status, transferLeadership } from './index';
+import type * as Client from './index';
 
 // The gRPC client is stubbed, so no address in this file reaches the network.
 jest.mock('@grpc/grpc-js', () => ({
@@ -7,6 +7,7 @@ jest.mock('@grpc/grpc-js', () => ({
     throw new Error(`dialled <${endpoint}>`);
   }),
 }));
+const { examine, listSessions, listTraffic, saveSnapshot, serverInfo, status, transferLeadership } = jest.requireActual<typeof Client>('./index');
 
 const calls: Record<string, (endpoint: string) => Promise<unknown>> = {
   status,

@@ -1,7 +1,8 @@
-import { recordConsoleResponse, recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } from './connection';
+import type * as Connection from './connection';
 
 /** Replace the Preact hooks with an empty mock, because these tests render no components. */
 jest.mock('preact/hooks', () => ({}));
+const { recordConsoleResponse, recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } = jest.requireActual<typeof Connection>('./connection');
 
 beforeEach(() => {
   jest.useFakeTimers();

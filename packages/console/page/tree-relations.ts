@@ -1,4 +1,4 @@
-import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
+import { isWithin, parentOf } from '@grove/wire/client/znode-path';
 
 /** Returns the root of the smallest subtree that contains both paths. */
 export function commonRootOf(one: string, other: string): string {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { stubIn, type Stub } from '@grove/client/dist/stub-calls';
-import { stubOf, type Method } from '@grove/client/dist/stubs';
+import { stubIn, type Stub } from '@grove/client/stub-calls';
+import { stubOf, type Method } from '@grove/client/stubs';
 import { isWrite, rpcNameOf, unaryKinds, type Credential } from '@grove/wire';
 
 /** An RPC from the page. */
@@ -42,7 +42,7 @@ export async function prepare({ service, method, body }: ClusterCall, credential
   if (adminMethods.includes(method))
     return { stub: stubOf(method as Method) as PreparedCall['stub'], request: { fields: body, call: { credentials } }, change };
   // Loaded on first use, because `grove start` also runs a console, and parsing the .proto files is slow.
-  const { jsonStubs } = await import('./json-stubs.js');
+  const { jsonStubs } = await import('./json-stubs.ts');
   const call = { ...(change === 'idempotent' && { requestId: randomBytes(16) }), ...(body['call'] as object | undefined), credentials };
   return { stub: stubIn(jsonStubs, service, method), request: { ...body, call }, change, isJson: true };
 }

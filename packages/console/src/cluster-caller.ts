@@ -1,15 +1,15 @@
 import { hostname } from 'node:os';
 import { ErrorCode, GroveError, RelayError, type Auth, type TlsOptions } from '@grove/client';
-import { relay } from '@grove/client/dist/admin-call';
-import { credentialsOf } from '@grove/client/dist/client-options';
-import { UNAVAILABLE, isReplicaFailure, withFailover } from '@grove/client/dist/failover';
-import { connected } from '@grove/client/dist/grpc-channel';
-import { CONNECT_TIMEOUT_MS, probedStream } from '@grove/client/dist/probed-stream';
-import { ReplicaPool } from '@grove/client/dist/replica-pool';
-import { pinnedCluster } from '@grove/client/dist/session/cluster-mismatch-error';
-import { callUnary, type Replica } from '@grove/client/dist/stub-calls';
-import { stubOf, type Method, type RequestOf } from '@grove/client/dist/stubs';
-import { channelCredentials } from '@grove/client/dist/tls';
+import { relay } from '@grove/client/admin-call';
+import { credentialsOf } from '@grove/client/client-options';
+import { UNAVAILABLE, isReplicaFailure, withFailover } from '@grove/client/failover';
+import { connected } from '@grove/client/grpc-channel';
+import { CONNECT_TIMEOUT_MS, probedStream } from '@grove/client/probed-stream';
+import { ReplicaPool } from '@grove/client/replica-pool';
+import { pinnedCluster } from '@grove/client/session/cluster-mismatch-error';
+import { callUnary, type Replica } from '@grove/client/stub-calls';
+import { stubOf, type Method, type RequestOf } from '@grove/client/stubs';
+import { channelCredentials } from '@grove/client/tls';
 import { prepare, type ClusterCall, type PreparedCall } from './cluster-call';
 
 /** Response timeout for retryable calls, after which the next replica is tried. */

@@ -1,11 +1,12 @@
 import { request } from 'node:http';
 import { Metadata } from '@grpc/grpc-js';
 import { ErrorCode, ErrorTrailer, encodeMessage, type ClusterMember, type RelayResponse } from '@grove/wire';
-import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
+import type * as Console from './start-console';
 import { FakeReplica, answers, disconnects, fails, type Reply, type Respond } from './replicas.testkit';
 
 /** Stub the web page's files, because esbuild builds them in a separate step. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
+const { startConsole } = jest.requireActual<typeof Console>('./start-console');
 
 const open: { stop(): Promise<void> | void }[] = [];
 afterEach(async () => {
@@ -18,7 +19,7 @@ async function fakeReplica(respond: Respond): Promise<FakeReplica> {
   return replica;
 }
 
-async function consoleFor(replicas: readonly FakeReplica[], options: Partial<ConsoleOptions> = {}): Promise<RunningConsole> {
+async function consoleFor(replicas: readonly FakeReplica[], options: Partial<Console.ConsoleOptions> = {}): Promise<Console.RunningConsole> {
   const started = await startConsole({ port: 0, endpoints: replicas.map(({ endpoint }) => endpoint), ...options });
   open.unshift({ stop: () => started.close() });
   return started;
@@ -34,7 +35,7 @@ const getData = '/grove.v1.CoordinationService/GetData';
 const examine = '/grove.v1.DiagnosticsService/Examine';
 
 /** Sends a request as the web page would. `changed` overrides request headers; an empty value omits the header. */
-function post(console: RunningConsole, path: string, body: string, changed: Readonly<Record<string, string>> = {}): Promise<Got> {
+function post(console: Console.RunningConsole, path: string, body: string, changed: Readonly<Record<string, string>> = {}): Promise<Got> {
   const { host, port, hash, origin } = new URL(console.url);
   const all = { host, origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}`, ...changed };
   const headers = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== ''));
@@ -242,7 +243,7 @@ test.each(['CoordinationService/Session', 'CoordinationService/constructor', 'No
 });
 
 /** Opens a stream, and returns the reader of its lines. */
-async function openStream(console: RunningConsole, path: string): Promise<ReadableStreamDefaultReader<string> | undefined> {
+async function openStream(console: Console.RunningConsole, path: string): Promise<ReadableStreamDefaultReader<string> | undefined> {
   const { origin, hash } = new URL(console.url);
   const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
   const { body } = await fetch(`${origin}/grove.v1.${path}`, { method: 'POST', headers, body: '{}' });

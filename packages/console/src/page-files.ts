@@ -7,10 +7,10 @@ export interface PageFile {
 }
 
 /**
- * Directories in which to look for the built web page, relative to this file. The location depends on whether this code runs from the
- * compiler's output, from source (in tests), or from the bundled CLI of the published package or of a checkout.
+ * Directories in which to look for the built web page, relative to this file. The location depends on whether this code runs from
+ * source (in tests), or from the bundled CLI of the published package or of a checkout.
  */
-const pageDirectories = ['page', '../dist/page', '../../console', 'console', '../../../packages/console/dist/page'];
+const pageDirectories = ['../dist/page', '../../console', 'console', '../../../packages/console/dist/page'];
 
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',

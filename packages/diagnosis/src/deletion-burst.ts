@@ -1,4 +1,4 @@
-import { isWithin } from '@grove/wire/dist/client/znode-path';
+import { isWithin } from '@grove/wire/client/znode-path';
 import type { Change, HistoryPoint, Stat } from '@grove/wire';
 
 /** Recognizes a recursive deletion that took several writes, as it does with ZooKeeper's clients. */

@@ -82,3 +82,6 @@ export const fixedLimits = {
   /** Maximum bytes of ACLs evaluated for one log entry or one read. */
   maxAclBytesAsked: ACL_EVALUATED_BYTES_MAX,
 } as const;
+
+/** A preferred voter must have been healthy for this long, so that a replica that keeps restarting causes no elections. */
+export const PREFERRED_VOTER_STABLE_MS = 10_000;

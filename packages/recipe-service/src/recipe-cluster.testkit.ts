@@ -15,7 +15,7 @@ import {
 } from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
 import type { HoldRequest, HoldResponse } from './hold-messages';
-import { TestCluster } from '../../engine/src/testing/test-cluster';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import { RecipeService, type Result, type CallerAuth } from './index';
 
 export const ANONYMOUS_CALLER: CallerAuth = { credentials: [] };

@@ -1,7 +1,7 @@
 import { ErrorCode, POLICY_ACL, POLICY_PATH, decodeUtf8, encodePolicy, encodeUtf8, rightNames, type AccessUser } from '@grove/wire';
 import type { SessionResult } from '@grove/engine';
-import { REQUEST_ID_KEPT_MS } from '../../tree/src/state/request-ids';
-import { TestClient, create } from '../../engine/src/testing/test-client';
+import { REQUEST_ID_KEPT_MS } from '@grove/tree/internal/state/request-id-limits';
+import { TestClient, create } from '@grove/engine/testing/test-client';
 import type { CallerAuth } from './index';
 import { decoded, RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 

@@ -1,5 +1,5 @@
 import type { Acl, Identity } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/rights';
+import { isMasked } from '@grove/wire/client/rights';
 import { Right } from './codes';
 
 /** An ACL cannot be empty, so this entry stands for no permissions at all. */

@@ -1,5 +1,5 @@
 import type { Acl, Identity, MultiPart, Operation, OperationResult, PastZnode, ResultOf, Stat } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { batchesOf, inParallel } from './batches';
 import { ErrorCode } from './codes';
 import { isReserved } from './paths';

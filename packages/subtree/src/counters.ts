@@ -1,5 +1,5 @@
 import type { MultiPart } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { absolutePath } from './paths';
 
 /** Limits that keep a multi of temporary children below half of ZooKeeper's request size, and below Grove's default of 10,000 operations. */

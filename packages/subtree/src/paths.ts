@@ -1,4 +1,4 @@
-import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
+import { forbiddenPathCharacter } from '@grove/wire/client/path-characters';
 
 /** Returns the reason why a path other than the root is invalid, or null. */
 export function pathProblem(path: string): string | null {

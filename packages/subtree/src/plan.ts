@@ -1,6 +1,6 @@
 import type { Acl, Stat } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/rights';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { isMasked } from '@grove/wire/client/rights';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { isSameAcl, isTemporaryAcl } from './acls';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster, type Problem } from './cluster';

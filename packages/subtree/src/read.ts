@@ -1,6 +1,6 @@
 import type { Acl, Stat } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/rights';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { isMasked } from '@grove/wire/client/rights';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode } from './codes';

@@ -1,4 +1,4 @@
-import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
+import { TreeDriver } from '@grove/tree/testing/tree-driver';
 import { Tree } from '@grove/tree';
 import { ErrorCode, Right, encodeUtf8, type Acl, type Difference, type Operation, type PastZnode, type RestoreRequest } from '@grove/wire';
 import { Cluster, type Answer, type Request } from './cluster';

@@ -1,5 +1,5 @@
 import type { DiffRequest, DiffResponse, Difference, HistoryRange, RestoreRequest, RestoreResponse, RestoreStep, Stat } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { isSameAcl } from './acls';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';

@@ -1,5 +1,5 @@
 import type { Stat } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { grants } from './acls';
 import { SubtreeError, bytesOf, type Cluster, type Outcome, type Part } from './cluster';
 import { ErrorCode, Right } from './codes';

@@ -1,5 +1,5 @@
 import type { Acl } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { commonAcl, grants, isTemporaryAcl, temporaryAcl, withCaller } from './acls';
 import { batchesOf } from './batches';
 import type { Cluster, Outcome, Part, Problem, Unit } from './cluster';

@@ -1,6 +1,5 @@
-import { EventLoopLagMonitor } from './event-loop-lag';
+import type * as Lag from './event-loop-lag';
 
-const mockLoop = { stalledMs: 0 };
 jest.mock('node:perf_hooks', () => ({
   ...jest.requireActual<object>('node:perf_hooks'),
   performance: {
@@ -10,7 +9,9 @@ jest.mock('node:perf_hooks', () => ({
     },
   },
 }));
+const { EventLoopLagMonitor } = jest.requireActual<typeof Lag>('./event-loop-lag');
 
+const mockLoop = { stalledMs: 0 };
 afterEach(() => jest.useRealTimers());
 
 test('samples four times per second while idle, and every 20 ms after a stall, which it reports', () => {

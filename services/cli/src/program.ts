@@ -1,4 +1,4 @@
-import { startUsage } from '@grove/local-cluster/dist/start-options';
+import { startUsage } from '@grove/local-cluster/start-options';
 import { Command, CommanderError, Help } from 'commander';
 import { addAccessCommands } from './commands/access/access-commands';
 import { addAclCommands } from './commands/acl/acl-commands';
@@ -23,9 +23,9 @@ import type { Terminal } from './output/terminal';
 import { version } from './version';
 
 /** Declaring the commands and printing their help needs neither the client library nor any implementation. */
-const loadRunner = (): Promise<typeof Runner> => import('./commands/run-action.js');
+const loadRunner = (): Promise<typeof Runner> => import('./commands/run-action.ts');
 const startAtTerminal = lazily(async () => (await import('@grove/local-cluster')).startAtTerminal);
-const prepareSecurity = lazily(async () => (await import('./tls/secure-start.js')).prepareSecurity);
+const prepareSecurity = lazily(async () => (await import('./tls/secure-start.ts')).prepareSecurity);
 
 const programHelp = `
 Examples:

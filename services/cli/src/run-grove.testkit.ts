@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type GroveClient } from '@grove/client';
-import { FakeServer } from '../../../packages/client/src/testing/fake-server';
+import { FakeServer } from '@grove/client/testing/fake-server';
 import { run } from './program';
 import type { Terminal } from './output/terminal';
 

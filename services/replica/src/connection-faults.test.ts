@@ -3,7 +3,7 @@ import { ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { CallbackQueue, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { readConfiguration } from './configuration/configuration';
 import { Http1Call } from './connections/http1-call';
 import { createFeatures } from './features';

@@ -1,9 +1,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
-/**
- * Returns the path of a worker's built script. The path is in `dist/` even when running from source, because Node.js cannot run TypeScript.
- */
+/** Returns the path of a worker's bundle, which is in `dist/` even if this module runs from source. */
 export function workerScriptPath(name: string): string {
   return join(__dirname, '..', 'dist', `${name}.js`);
 }

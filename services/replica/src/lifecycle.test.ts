@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
 import type { EnginePorts } from '@grove/engine';
 import { CallbackQueue, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { readConfiguration } from './configuration/configuration';
 import type { Stores } from './disk/stores';
 import { createFeatures } from './features';

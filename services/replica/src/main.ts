@@ -16,10 +16,10 @@ if (major < 26 || (major === 26 && minor < 14)) {
 }
 
 function loadProgram(): Promise<unknown> {
-  if (process.argv[2] === 'recover') return import('./recovery-program.js');
-  if (process.argv[2] === WORKER_ARGUMENT && process.connected) return import('./worker-program.js');
-  if (process.argv[2] === QUERY_ARGUMENT && process.send !== undefined) return import('./query-program.js');
+  if (process.argv[2] === 'recover') return import('./recovery-program.ts');
+  if (process.argv[2] === WORKER_ARGUMENT && process.connected) return import('./worker-program.ts');
+  if (process.argv[2] === QUERY_ARGUMENT && process.send !== undefined) return import('./query-program.ts');
   // Do this before reading the bundle. The tree's tables then get their own mappings, whose pages are not resident before their first use.
   openAllocator(process.env)?.tune('idle');
-  return import('./server-program.js');
+  return import('./server-program.ts');
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../cluster/repository';
+import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { newestZooKeeper } from '../../cluster/zookeeper-jars';
 import { buildGoProgram } from '../load/build-go-program';
 
@@ -17,7 +17,7 @@ export interface Library {
 }
 
 const PROGRAMS: Readonly<Record<string, () => Found>> = {
-  [TYPESCRIPT]: () => ({ command: [process.execPath, join(__dirname, 'typescript-client.js')] }),
+  [TYPESCRIPT]: () => ({ command: [process.execPath, ...RUN_SOURCES, join(__dirname, 'typescript-client.ts')] }),
   'go-zookeeper': () => {
     const built = buildGoProgram('everyday/go-zookeeper');
     return 'missing' in built ? built : { command: [built.program] };

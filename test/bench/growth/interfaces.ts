@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { promisify } from 'node:util';
-import { ZooKeeperConnection } from '@grove/migration/dist/zookeeper-client/connection';
+import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
 import type { Client, Driver } from '../../clients/conformance/driver';
 import type { LockKind } from '../../clients/conformance/protocol';

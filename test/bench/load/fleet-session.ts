@@ -1,7 +1,7 @@
 import { defaultSessionOptions } from '@grove/client';
-import { ConnectionAttempt } from '@grove/client/dist/session/connection-attempt';
-import { EndpointRotation } from '@grove/client/dist/session/endpoint-rotation';
-import { livenessLimits } from '@grove/client/dist/session/liveness-limits';
+import { ConnectionAttempt } from '@grove/client/internal/session/connection-attempt';
+import { EndpointRotation } from '@grove/client/internal/session/endpoint-rotation';
+import { livenessLimits } from '@grove/client/internal/session/liveness-limits';
 import {
   ErrorCode,
   SessionRequestBuilder,

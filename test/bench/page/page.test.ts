@@ -5,7 +5,7 @@ import { withTables } from './tables';
 
 const PAGE = 'before\n<!-- table: locks -->\nold\n<!-- end -->\nafter';
 
-test('the benchmark page and the charts show the published results; run `node test/dist/bench/page/main.js` to update them', () => {
+test('the benchmark page and the charts show the published results; run `node .config/scripts/run.mjs test/bench/page/main.ts` to update them', () => {
   expect.hasAssertions();
   for (const [path, content] of generatedFiles()) expect(readFileSync(path, 'utf8')).toBe(content);
 });

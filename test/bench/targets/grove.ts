@@ -8,7 +8,7 @@ import { setSyncDelay, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TargetName, type TlsFiles } from './target';
 
 const METRICS_MS = 2_000;
-const EVENT_LOOP_METER = join(repositoryRoot, 'test', 'dist', 'bench', 'targets', 'event-loop-meter.js');
+const EVENT_LOOP_METER = join(__dirname, 'event-loop-meter.cjs');
 
 /** Grove with its defaults. */
 export const grove: Target = groveBy('grove');

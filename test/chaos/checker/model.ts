@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { ReferenceTree, type ReferenceAnswer, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
+import { ReferenceTree, type ReferenceAnswer, type ReferenceChange } from '@grove/tree/testing/reference-tree';
 import { digestOf, isValidCredential } from './credentials';
 import type { Call, Operation, OperationOf, Outcome, Read, Write } from './history';
 import { asBytes, asText } from './text';

@@ -1,4 +1,4 @@
-import { limitsText } from '@grove/tree/dist/testing/reference-tree';
+import { limitsText } from '@grove/tree/testing/reference-tree';
 import { isWrite, type Call, type History, type Part } from './history';
 import { writeStatusOf } from './outcome';
 

@@ -1,8 +1,7 @@
 /* A deliberate bug, preloaded into a replica with `node --require`: it drops one in every `ONE_IN` watch events. */
 'use strict';
 
-const { join } = require('node:path');
-const { WatchTable } = require(join(__dirname, '..', '..', '..', 'packages', 'tree', 'dist', 'watch-table.js'));
+const { WatchTable } = require('@grove/tree/internal/watch-table');
 
 const ONE_IN = 20;
 const { onChange } = WatchTable.prototype;

@@ -4,8 +4,7 @@
  */
 'use strict';
 
-const { join } = require('node:path');
-const { CommandExecutor } = require(join(__dirname, '..', '..', '..', 'packages', 'tree', 'dist', 'operations', 'command-executor.js'));
+const { CommandExecutor } = require('@grove/tree/internal/operations/command-executor');
 
 const ONE_IN = 7;
 const { replaceData } = CommandExecutor.prototype;

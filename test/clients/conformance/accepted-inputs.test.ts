@@ -1,8 +1,8 @@
 /** Every library accepts the endpoints, files and credentials that `grove` accepts. */
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { TestAuthority, writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
-import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { Driver } from './driver';

@@ -1,5 +1,5 @@
-import { TestAuthority, writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
-import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import type { Scenarios } from './scenario';
 import { describeScenarios } from './scenario-runner';
 import { accessScenarios } from './scenarios/access';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { repositoryRoot } from '../../cluster/repository';
+import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
 import type { Capability } from './capabilities';
@@ -34,7 +34,7 @@ export function driverPrograms(detectsRaces = true, skip = (cause: string): void
     typescript: (name) => ({
       name,
       file: process.execPath,
-      args: [join(repositoryRoot, 'test', 'dist', 'clients', 'conformance', 'typescript', 'main.js')],
+      args: [...RUN_SOURCES, join(__dirname, 'typescript', 'main.ts')],
     }),
     python: (name) => pythonDriver(name, 'blocking'),
     asyncio: (name) => pythonDriver(name, 'asyncio'),

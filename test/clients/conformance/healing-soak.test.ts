@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { SeededRandom } from '@grove/test-kit';
-import { writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
-import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
+import { writeTempFiles } from '@grove/replica/testing/certificates.testkit';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import { pause } from '../../cluster/until';
 import { disruptions } from './healing/disruptions';
 import { serviceKinds } from './healing/services';

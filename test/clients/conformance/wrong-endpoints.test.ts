@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
-import { TestAuthority, writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { ClientError, Driver } from './driver';

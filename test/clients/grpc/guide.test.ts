@@ -6,8 +6,8 @@ import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js'
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import { ELECTION_TAG } from '@grove/lock-rules';
 import { OperationField, operationSpecs, rpcNameOf } from '@grove/wire';
-import { writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
-import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
+import { writeTempFiles } from '@grove/replica/testing/certificates.testkit';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';

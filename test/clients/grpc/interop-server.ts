@@ -1,5 +1,5 @@
-import { GrpcServer } from '@grove/replica/dist/grpc/grpc-server';
-import { singleRequest, type Call, type Method } from '@grove/replica/dist/grpc/grpc-call';
+import { GrpcServer } from '@grove/replica/internal/grpc/grpc-server';
+import { singleRequest, type Call, type Method } from '@grove/replica/internal/grpc/grpc-call';
 import { ByteReader, ByteWriter } from '@grove/wire';
 
 const SERVICE = '/grpc.testing.TestService/';

@@ -3,9 +3,9 @@ import { copyFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSy
 import { connect as dial } from 'node:net';
 import { join } from 'node:path';
 import { connect, createPolicy, newUser, type GroveClient } from '@grove/client';
-import { StateImporter } from '@grove/client/dist/state-importer';
+import { StateImporter } from '@grove/client/state-importer';
 import { ErrorCode, rightNames } from '@grove/wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';

@@ -19,7 +19,7 @@ export function recordedResults(): readonly StepResult[] {
   const file = recordedFile(LATEST_COMMIT, COMMANDS_FILE);
   const lines = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
   const recorded = lines.map((line) => JSON.parse(line) as RecordedStep);
-  const remedy = 'To record the steps, run: node .config/scripts/run-built.mjs test/dist/compat/record/main.js --commands';
+  const remedy = 'To record the steps, run: node .config/scripts/run.mjs test/compat/record/main.ts --commands';
   for (const [n, step] of STEPS.entries()) {
     if (JSON.stringify(step) !== JSON.stringify(recorded[n]?.step))
       throw new Error(`There is no record of step ${n}, "grove ${step.args.join(' ')}". ${remedy}`);

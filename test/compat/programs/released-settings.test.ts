@@ -69,7 +69,7 @@ const isIndependent = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().
 const variableOf = (flag: string): string => `GROVE_${flag.toUpperCase().replaceAll('-', '_')}`;
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority, writeTempFiles } = require('../../../services/replica/src/testing/certificates.testkit') as Certificates;
+const { TestAuthority, writeTempFiles } = require('@grove/replica/testing/certificates.testkit') as Certificates;
 const authority = new TestAuthority('CN=authority');
 const { cert, key } = authority.issue('CN=replica');
 const keys = Buffer.from(JSON.stringify({ keys: [createPublicKey(key).export({ format: 'jwk' })] }));

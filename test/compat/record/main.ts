@@ -10,7 +10,7 @@ import { recordCommands } from './commands';
 import { recordClosedCluster, recordDataDirectories } from './data-directory';
 import { bundlePrograms } from './programs';
 
-const USAGE = `Usage: node .config/scripts/run-built.mjs test/dist/compat/record/main.js (--checkout DIR | --commands)
+const USAGE = `Usage: node .config/scripts/run.mjs test/compat/record/main.ts (--checkout DIR | --commands)
 
   --checkout DIR  record the API, programs and data; DIR is an installed and built checkout of LATEST_COMMIT in release.ts
   --commands      record the results of the steps in programs/commands.ts`;

@@ -28,8 +28,6 @@ const WORKERS = ['json-worker', 'password-worker', 'backup-program'];
 
 /** Bundles each program of an installed checkout into one unminified file. Returns the bundles and the files that they need. */
 export async function bundlePrograms(checkout: string): Promise<Files> {
-  const packages = readdirSync(join(checkout, 'packages'));
-  const source = (name: string): string => join(checkout, 'packages', name, 'src');
   const directory = mkdtempSync(join(tmpdir(), 'grove-programs-'));
   const bundle = async (file: string, contents: string): Promise<void> => {
     await build({
@@ -38,12 +36,6 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
       bundle: true,
       platform: 'node',
       target: 'node26',
-      alias: Object.fromEntries(
-        packages.flatMap((name) => [
-          [`@grove/${name}`, join(source(name), 'index.ts')],
-          [`@grove/${name}/dist`, source(name)],
-        ]),
-      ),
       // The AWS SDK and age are large, and the tests use neither S3 nor encryption.
       external: ['rocksdb', '@aws-sdk/*', 'age-encryption'],
       logLevel: 'warning',

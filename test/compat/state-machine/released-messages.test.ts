@@ -1,5 +1,5 @@
 import * as tree from '@grove/tree';
-import { decodeAnswer } from '@grove/tree/dist/testing/tree-driver';
+import { decodeAnswer } from '@grove/tree/testing/tree-driver';
 import * as wire from '@grove/wire';
 import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodeUtf8, type Operation, encodeMessage } from '@grove/wire';
 import { ReleasedFile, releasedProgram } from '../release';

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { connect, digestIdentity, listMembers } from '@grove/client';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { startReplica } from '../../../packages/local-cluster/src';
+import { startReplica } from '@grove/local-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { readRecording, SUPERUSER_AUTH } from '../data-directory/recorded-cluster';
 import { SUPERUSER } from '../data-directory/recorded-state';

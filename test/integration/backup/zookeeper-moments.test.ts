@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { connect } from '@grove/client';
-import { StateImporter } from '@grove/client/dist/state-importer';
-import { importedZnode } from '@grove/engine/dist/testing/import-batches';
+import { StateImporter } from '@grove/client/state-importer';
+import { importedZnode } from '@grove/engine/testing/import-batches';
 import type { ImportBatch } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove as runGrove, type CommandResult } from '../../cluster/grove-command';

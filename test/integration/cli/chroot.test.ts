@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, historyInfo, type GroveClient } from '@grove/client';
-import { chrootRules } from '../../../services/cli/src/commands/chroot-rules';
+import { chrootRules } from '@grove/cli/internal/commands/chroot-rules';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, groveProcess, type CommandResult } from '../../cluster/grove-command';
 import { repositoryRoot } from '../../cluster/repository';

@@ -5,7 +5,7 @@ import { RunningConsole, callConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
     issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };

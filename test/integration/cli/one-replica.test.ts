@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect, status } from '@grove/client';
 import type { Command } from 'commander';
-import { describeProgram, run } from '../../../services/cli/src/program';
+import { describeProgram, run } from '@grove/cli/internal/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { startMisaddressed } from '../../cluster/misaddressed-cluster';
 import { freePorts } from '../../cluster/ports';
@@ -13,7 +13,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
     issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '@grove/cli';
-import { describeProgram } from '@grove/cli/dist/program';
+import { describeProgram } from '@grove/cli/internal/program';
 import { digestIdentity } from '@grove/client';
 import type { Command } from 'commander';
 import { GroveCluster } from '../../cluster/grove-cluster';

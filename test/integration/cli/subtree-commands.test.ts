@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { Right, connect, digestIdentity, type Acl, type GroveClient } from '@grove/client';
-import { run } from '../../../services/cli/src/program';
+import { run } from '@grove/cli/internal/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';

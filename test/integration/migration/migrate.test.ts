@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect, status } from '@grove/client';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { groveProcess, type CommandResult } from '../../cluster/grove-command';
 import { freePorts } from '../../cluster/ports';

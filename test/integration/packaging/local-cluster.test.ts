@@ -4,19 +4,20 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { connect, type GroveClient } from '@grove/client';
-import { startCluster, startReplica, type ClusterOptions, type LocalCluster } from '../../../packages/local-cluster/src';
-import { claimFreePorts } from '../../../packages/local-cluster/src/free-ports';
-import type * as FreePorts from '../../../packages/local-cluster/src/free-ports';
-import { repositoryRoot } from '../../cluster/repository';
+import type * as Local from '@grove/local-cluster';
+import type * as FreePorts from '@grove/local-cluster/internal/free-ports';
+import { RUN_SOURCES } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 
-jest.mock('../../../packages/local-cluster/src/free-ports', () => {
-  const actual = jest.requireActual<typeof FreePorts>('../../../packages/local-cluster/src/free-ports');
+jest.mock('@grove/local-cluster/internal/free-ports', () => {
+  const actual = jest.requireActual<typeof FreePorts>('@grove/local-cluster/internal/free-ports');
   return { ...actual, claimFreePorts: jest.fn(actual.claimFreePorts) };
 });
+const { startCluster, startReplica } = jest.requireActual<typeof Local>('@grove/local-cluster');
+const { claimFreePorts } = jest.requireMock<typeof FreePorts>('@grove/local-cluster/internal/free-ports');
 
 let directory: string;
-let grove: LocalCluster | null = null;
+let grove: Local.LocalCluster | null = null;
 let client: GroveClient | null = null;
 
 beforeEach(() => {
@@ -87,7 +88,7 @@ describe('startReplica', () => {
 
   test('accepts settings, forwards its log, and optionally serves ZooKeeper clients', async () => {
     const lines: string[] = [];
-    const options: ClusterOptions = { zooKeeper: true, settings: { 'data-max-bytes': 10 }, log: (line) => lines.push(line) };
+    const options: Local.ClusterOptions = { zooKeeper: true, settings: { 'data-max-bytes': 10 }, log: (line) => lines.push(line) };
     await expect(startReplica({ zookeeper: true } as never)).rejects.toThrow('unknown option zookeeper');
     grove = await startReplica(options);
     expect(grove.zooKeeper).toMatch(/^127\.0\.0\.1:\d+$/);
@@ -148,7 +149,7 @@ describe('startCluster', () => {
 describe('a program that never calls stop', () => {
   /** A separate program that starts two replicas and never stops them. */
   const script = `
-    const { startReplica } = require(${JSON.stringify(join(repositoryRoot, 'packages', 'local-cluster', 'dist'))});
+    const { startReplica } = require('@grove/local-cluster');
     Promise.all([startReplica(), startReplica({ dataDir: process.argv[1] })]).then((all) => {
       console.log(JSON.stringify(all.map((grove) => grove.replicas[0].pid)));
       if (process.argv[2] === 'hang') setInterval(() => {}, 1000);
@@ -158,7 +159,7 @@ describe('a program that never calls stop', () => {
     'leaves no process or temporary directory behind (%s)',
     async (scenario) => {
       const temporary = mkdtempSync(join(directory, 'tmp-'));
-      const child = spawn(process.execPath, ['-e', script, join(directory, 'data'), scenario], {
+      const child = spawn(process.execPath, [...RUN_SOURCES, '-e', script, join(directory, 'data'), scenario], {
         stdio: ['ignore', 'pipe', 'inherit'],
         env: { ...process.env, TMPDIR: temporary },
       });

@@ -249,7 +249,7 @@ describe('grove start', () => {
 });
 
 describe('immediate exit of a replica', () => {
-  const exitNow = JSON.stringify(join(repositoryRoot, 'services', 'replica', 'dist', 'process', 'exit-now.js'));
+  const exitNow = JSON.stringify(join(repositoryRoot, 'services', 'replica', 'src', 'process', 'exit-now.ts'));
 
   test('succeeds even if a worker thread is stuck in disk I/O, which would block a normal exit forever', async () => {
     const directory = newDataDirectory('exit');

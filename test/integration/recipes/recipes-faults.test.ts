@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectRecipes, type Recipes } from '@grove/recipes';
+import { RUN_SOURCES } from '../../cluster/repository';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { ServerProcess } from '../../cluster/server-process';
 import { until } from '../../cluster/until';
@@ -21,7 +22,7 @@ const KEYS = ['x', 'y', 'z'];
 
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
-const workerFile = join(__dirname, '..', '..', 'dist', 'integration', 'recipes', 'recipes-worker.js');
+const workerFile = join(__dirname, 'recipes-worker.ts');
 
 /** Each function injects one fault and then repairs it. */
 const faults: Readonly<Record<string, (cluster: GroveCluster, workers: readonly ServerProcess[], round: number) => Promise<void>>> = {
@@ -57,7 +58,6 @@ const faults: Readonly<Record<string, (cluster: GroveCluster, workers: readonly 
 test(
   `every recipe keeps its guarantees over ${ROUNDS} rounds of crashes and pauses`,
   async () => {
-    if (!existsSync(workerFile)) throw new Error('the worker is not built: run `node .config/scripts/setup.mjs`');
     await withCluster({ name: 'recipes', flags: { 'session-timeout-min-ms': 200 } }, async (cluster) => {
       const endpoints = cluster.endpoints();
       const grove = await connectRecipes({ endpoints });
@@ -68,7 +68,7 @@ test(
           new ServerProcess({
             name: `worker ${name}`,
             file: process.execPath,
-            args: [workerFile, endpoints.join(','), name, String(SESSION_MS)],
+            args: [...RUN_SOURCES, workerFile, endpoints.join(','), name, String(SESSION_MS)],
             logFile: logs[at] ?? '',
           }),
       );

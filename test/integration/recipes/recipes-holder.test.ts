@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectRecipes } from '@grove/recipes';
+import { RUN_SOURCES } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -22,7 +23,7 @@ test(
       const holder = new ServerProcess({
         name: 'the holder',
         file: process.execPath,
-        args: [join(__dirname, '..', '..', 'dist', 'integration', 'recipes', 'recipes-holder.js'), endpoints.join(','), String(SESSION_MS)],
+        args: [...RUN_SOURCES, join(__dirname, 'recipes-holder.ts'), endpoints.join(','), String(SESSION_MS)],
         logFile,
       });
       const records = (): HolderRecord[] => {

@@ -9,7 +9,7 @@ import { connectRecipes } from '@grove/recipes';
  * Measures how long a change takes to reach caches in other processes. Each cache has its own session. Every key is written once (200 times
  * if there is only one key), with the send time as its value.
  *
- * Usage: node test/dist/integration/recipes/recipes-spread.js [PROCESSES CACHES_EACH KEYS CHANGES_PER_S]
+ * Usage: node .config/scripts/run.mjs test/integration/recipes/recipes-spread.ts [PROCESSES CACHES_EACH KEYS CHANGES_PER_S]
  */
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 

@@ -6,10 +6,10 @@ import { promisify } from 'node:util';
 import { readRows, type Row } from '../../bench/report';
 import { namespacesMissing } from '../../bench/targets/namespaces';
 import { buildShim } from '../../cluster/power-loss';
-import { repositoryRoot } from '../../cluster/repository';
+import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
 
-const BENCH = join(repositoryRoot, 'test', 'dist', 'bench', 'main.js');
+const BENCH = join(repositoryRoot, 'test', 'bench', 'main.ts');
 const RUN_MS = 240_000;
 
 const jars = fetchedZooKeeper();
@@ -23,7 +23,7 @@ const missing = 'missing' in jars ? jars.missing : (namespacesMissing() ?? (buil
     const directory = mkdtempSync(join(tmpdir(), 'grove-disturbances-'));
     const json = join(directory, 'rows.json');
     try {
-      const args = [BENCH, '--suite', 'disturbances', '--quick', '--targets', 'grove', '--json', json];
+      const args = [...RUN_SOURCES, BENCH, '--suite', 'disturbances', '--quick', '--targets', 'grove', '--json', json];
       await promisify(execFile)(process.execPath, args, { timeout: RUN_MS });
       rows = readRows(json);
     } finally {

@@ -4,7 +4,7 @@ import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ErrorCode, changeMembers, listMembers } from '@grove/client';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { WriteLoad, missingWrites } from '../../cluster/acknowledged-writes';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';

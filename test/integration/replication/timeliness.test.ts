@@ -1,7 +1,7 @@
 /** Slow disks and links, as the clients that start at the impaired replica see them. Replicas and clients have their default settings. */
 import { connect as connectTcp } from 'node:net';
 import { connect } from '@grove/client';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { linksBetween } from '../../chaos/network';
 import { PEER_ROUTE, ProxiedNetwork } from '../../chaos/proxied-network';
 import { FaultProxy } from '../../cluster/fault-proxy';

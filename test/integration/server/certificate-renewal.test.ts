@@ -16,7 +16,7 @@ interface Authority {
   issue(subject: string, ca?: Buffer, validity?: { readonly until?: Date }): Issued;
 }
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => Authority;
 };
 

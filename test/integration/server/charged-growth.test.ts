@@ -3,7 +3,7 @@ import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { connect, type GroveClient } from '@grove/client';
 import { SeededRandom } from '@grove/test-kit';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { REPLICA_MODULES } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';

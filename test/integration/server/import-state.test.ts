@@ -1,6 +1,6 @@
 import { ErrorCode, connect, examine, serverInfo, status, writeOnce } from '@grove/client';
-import { StateImporter } from '@grove/client/dist/state-importer';
-import { importedZnode } from '@grove/engine/dist/testing/import-batches';
+import { StateImporter } from '@grove/client/state-importer';
+import { importedZnode } from '@grove/engine/testing/import-batches';
 import type { ImportBatch, ImportChange } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';

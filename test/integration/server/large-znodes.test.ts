@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
 import { connect, type GroveClient } from '@grove/client';
 import { ErrorCode } from '@grove/wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';
 

@@ -11,7 +11,7 @@ import { readExamples } from '../../docs/examples';
 import { exchange, plain, portOf } from './plaintext-probes';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kit is excluded from the build
-const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
     issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };

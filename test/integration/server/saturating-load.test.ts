@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
-import { repositoryRoot } from '../../cluster/repository';
+import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import type { LoadReport } from './saturating-clients';
 
-const CLIENTS_PROGRAM = join(repositoryRoot, 'test', 'dist', 'integration', 'server', 'saturating-clients.js');
+const CLIENTS_PROGRAM = join(repositoryRoot, 'test', 'integration', 'server', 'saturating-clients.ts');
 const LOAD_SECONDS = 75;
 const KILL_AFTER_MS = 30_000;
 const CONTAINER_MIB = 1024;
@@ -20,7 +20,7 @@ const NODE_ARGS = ['--max-heap-size=515', '--require', join(repositoryRoot, 'tes
     const env = { GROVE_TEST_CONTAINER_MIB: String(CONTAINER_MIB) };
     await withCluster({ name: 'saturating-load', nodeArgs: NODE_ARGS, env }, async (cluster) => {
       const logFile = join(cluster.directory, 'clients.log');
-      const args = [CLIENTS_PROGRAM, String(LOAD_SECONDS), ...cluster.endpoints()];
+      const args = [...RUN_SOURCES, CLIENTS_PROGRAM, String(LOAD_SECONDS), ...cluster.endpoints()];
       const clients = new ServerProcess({ name: 'the clients', file: process.execPath, args, logFile });
       await until('the load begins', 60_000, () => clients.logTail() === 'started');
       await pause(KILL_AFTER_MS);

@@ -1,9 +1,9 @@
 import { connect as connectTcp } from 'node:net';
 import { connect } from '@grove/client';
-import { openChannel } from '@grove/client/dist/grpc-channel';
+import { openChannel } from '@grove/client/grpc-channel';
 import { unaryCall } from '../../cluster/unary-call';
 import { connectRecipes } from '@grove/recipes';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';

@@ -1,6 +1,6 @@
 import { connect as connectTcp } from 'node:net';
 import { connect, watchStream, writeOnce, type GroveClient, type SessionState } from '@grove/client';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';

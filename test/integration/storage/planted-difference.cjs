@@ -4,8 +4,7 @@
  * one word of the replicated state and removes the file.
  */
 const { existsSync, rmSync } = require('node:fs');
-const { join } = require('node:path');
-const { Engine } = require(join(__dirname, '..', '..', '..', 'packages', 'engine', 'dist', 'index.js'));
+const { Engine } = require('@grove/engine');
 
 const file = process.env.GROVE_TEST_PLANT;
 const { start } = Engine.prototype;

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { buildShim, clearFault, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';

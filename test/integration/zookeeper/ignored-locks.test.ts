@@ -3,7 +3,7 @@ import { connect as connectTcp } from 'node:net';
 import { connect, type GroveClient } from '@grove/client';
 import { ErrorCode } from '@grove/wire';
 import { CreateFlag } from '@grove/zookeeper-wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 
 const UUID = '0123456789ab4def8123456789abcdef';

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
 import { examine } from '@grove/client';
-import { StateImporter } from '@grove/client/dist/state-importer';
+import { StateImporter } from '@grove/client/state-importer';
 import type { ImportChange, ImportedZnode } from '@grove/wire';
 import { derivedPassword, type ConnectRequest, type ConnectResponse, type ZooKeeperRequest } from '@grove/zookeeper-wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { freePorts } from '../../cluster/ports';
 import { superuser } from '../../cluster/superuser';

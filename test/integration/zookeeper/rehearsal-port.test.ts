@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { examine, listSessions } from '@grove/client';
-import { StateImporter } from '@grove/client/dist/state-importer';
+import { StateImporter } from '@grove/client/state-importer';
 import { ErrorCode, type ImportChange, type ImportedZnode } from '@grove/wire';
 import { derivedPassword } from '@grove/zookeeper-wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { freePorts } from '../../cluster/ports';
 import { superuser } from '../../cluster/superuser';

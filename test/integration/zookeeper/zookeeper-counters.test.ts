@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { connect } from '@grove/client';
-import { run } from '../../../services/cli/src/program';
-import { ZooKeeperConnection } from '@grove/migration/dist/zookeeper-client/connection';
+import { run } from '@grove/cli/internal/program';
+import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
 import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 import { withCluster } from '../../cluster/with-cluster';

@@ -1,7 +1,7 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect } from '@grove/client';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
-import { TestConnection, type Reply } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection, type Reply } from '@grove/zookeeper-wire/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { freePorts } from '../../cluster/ports';
 import { until } from '../../cluster/until';

@@ -1,6 +1,6 @@
 import { MigrationError, ZooKeeperState, type LoadOptions, type ServerFiles } from '@grove/migration';
 import { Tree } from '@grove/tree';
-import { TEST_LIMITS, TreeDriver } from '@grove/tree/dist/testing/tree-driver';
+import { TEST_LIMITS, TreeDriver } from '@grove/tree/testing/tree-driver';
 import { EntryKind, ErrorCode, type ImportBatch, type ImportChange, encodeMessage } from '@grove/wire';
 import { pause } from '../../cluster/until';
 

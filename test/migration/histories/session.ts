@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { ZooKeeperRequest, ZooKeeperResult } from '@grove/zookeeper-wire';
-import { TestConnection, type Reply } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection, type Reply } from '@grove/zookeeper-wire/testing/test-connection';
 
 /** The same credential is the superuser's in ZooKeeper and in Grove. */
 const CREDENTIAL = Buffer.from('super:secret');

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@grove/test-kit';
 import type { ImportedZnode } from '@grove/wire';
 import { CreateFlag, type CreateRequest, type ZooKeeperAcl, type ZooKeeperRequest } from '@grove/zookeeper-wire';
-import type { Reply } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import type { Reply } from '@grove/zookeeper-wire/testing/test-connection';
 import { pause } from '../../cluster/until';
 import { Session } from './session';
 

@@ -1,5 +1,5 @@
 import type { BlockType } from '@grove/raft';
-import { decodeLogBase } from '@grove/storage/dist/record-codec';
+import { decodeLogBase } from '@grove/storage/internal/record-codec';
 import { keyOf, type DurableObserver, type StoreName } from './simulated-disk';
 
 /** The header of a log block (a batch of log entries), parsed from the bytes on disk. The format is defined in packages/storage. */

@@ -1,5 +1,5 @@
-import type { Context } from '@grove/engine/dist/context';
-import { contextOf } from '@grove/engine/dist/testing/engine-context';
+import type { Context } from '@grove/engine/internal/context';
+import { contextOf } from '@grove/engine/testing/engine-context';
 import type { DurableLog } from './durable-log';
 import type { SimulatedReplica } from './simulated-replica';
 

@@ -1,4 +1,4 @@
-import type { BaseOffer, BaseSink, Clock, HistoryStore, HistorySupplier, RecordedChanges } from '@grove/engine/dist/ports';
+import type { BaseOffer, BaseSink, Clock, HistoryStore, HistorySupplier, RecordedChanges } from '@grove/engine/internal/ports';
 import type { LogPosition } from '@grove/raft';
 
 const SYNC_MS = 2;

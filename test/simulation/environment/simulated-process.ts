@@ -9,7 +9,7 @@ import {
   type RecipeTransport,
 } from '@grove/client';
 import type { Caller, Clock, EngineApi } from '@grove/engine';
-import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import type { TestCluster, TestReplica } from '@grove/engine/testing/test-cluster';
 import { RecipeService, type Result } from '@grove/recipe-service';
 import { Recipes, Sessions } from '@grove/recipes';
 import { encodeMessage, decodeMessage } from '@grove/wire';

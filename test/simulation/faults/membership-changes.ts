@@ -1,4 +1,4 @@
-import type { Context } from '@grove/engine/dist/context';
+import type { Context } from '@grove/engine/internal/context';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { stepTowards, type Member } from '@grove/raft';
 import type { Membership, MembershipChange } from '@grove/wire';

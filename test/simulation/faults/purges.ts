@@ -1,5 +1,5 @@
-import { BLOCKS_START, blockKey } from '@grove/storage/dist/log-keys';
-import { METAS_START, metaKey } from '@grove/storage/dist/snapshot-keys';
+import { BLOCKS_START, blockKey } from '@grove/storage/internal/log-keys';
+import { METAS_START, metaKey } from '@grove/storage/internal/snapshot-keys';
 import type { SeededRandom } from '@grove/test-kit';
 import { internalsOf, logOf } from '../environment/engine-internals';
 import { Phase, type EventQueue } from '../environment/event-queue';

@@ -1,7 +1,7 @@
-import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
+import { memberContextOf } from '@grove/engine/testing/engine-context';
 import { SeededRandom } from '@grove/test-kit';
-import { Field, HASHED_START, NumberField, RowKind } from '@grove/tree/dist/memory/znode-columns';
-import type { TreeState } from '@grove/tree/dist/state/tree-state';
+import { Field, HASHED_START, NumberField, RowKind } from '@grove/tree/internal/memory/znode-columns';
+import type { TreeState } from '@grove/tree/internal/state/tree-state';
 import type { ClusterStatus } from '../cluster-status';
 import { Phase } from '../environment/event-queue';
 import { keyOf } from '../environment/simulated-disk';

@@ -1,5 +1,5 @@
 import { encodeOperation } from '@grove/wire';
-import type { ReferenceAnswer } from '@grove/tree/dist/testing/reference-tree';
+import type { ReferenceAnswer } from '@grove/tree/testing/reference-tree';
 import { textOf, type History, type RequestRecord, type ObservedResponse } from '../history';
 import { writeKey, type ReplayResult } from '../replay';
 import type { Report } from '../violation';

@@ -1,4 +1,4 @@
-import { NO_DATA } from '@grove/tree/dist/testing/reference-tree';
+import { NO_DATA } from '@grove/tree/testing/reference-tree';
 import type { History } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';

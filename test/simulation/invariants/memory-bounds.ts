@@ -1,6 +1,6 @@
 import type { EngineApi, EngineOptions } from '@grove/engine';
-import type { BarrierWaiter } from '@grove/engine/dist/reads/read-barrier';
-import { contextOf } from '@grove/engine/dist/testing/engine-context';
+import type { BarrierWaiter } from '@grove/engine/internal/reads/read-barrier';
+import { contextOf } from '@grove/engine/testing/engine-context';
 import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 

@@ -1,5 +1,5 @@
 import type { GetChildrenRequest } from '@grove/wire';
-import type { ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
+import type { ReferenceListing } from '@grove/tree/testing/reference-tree';
 import { textOrNone, type RequestRecord, type ObservedResponse } from '../history';
 import type { ReplayResult } from '../replay';
 import { sameValue, show } from './same-value';

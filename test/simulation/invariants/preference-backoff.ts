@@ -1,4 +1,4 @@
-import { STABLE_MS_MAX } from '@grove/engine/dist/consensus/leader-preference';
+import { STABLE_MS_MAX } from '@grove/engine/internal/consensus/leader-preference';
 import type { ReplicaProcess } from '../environment/simulated-replica';
 import type { Report } from '../violation';
 

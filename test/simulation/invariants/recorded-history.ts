@@ -1,7 +1,7 @@
-import type { BaseOffer, RecordedChanges } from '@grove/engine/dist/ports';
+import type { BaseOffer, RecordedChanges } from '@grove/engine/internal/ports';
 import type { LogPosition } from '@grove/raft';
-import { nameOf, METAS_END, METAS_START } from '@grove/storage/dist/snapshot-keys';
-import { ChangeNumber } from '@grove/tree/dist/state/change-history';
+import { nameOf, METAS_END, METAS_START } from '@grove/storage/internal/snapshot-keys';
+import { ChangeNumber } from '@grove/tree/internal/state/change-history';
 import type { DurableBlock } from '../environment/durable-log';
 import { keyOf } from '../environment/simulated-disk';
 import type { HistoryListener } from '../environment/simulated-history';

@@ -1,6 +1,6 @@
 import type { EngineApi, EnginePorts } from '@grove/engine';
 import { SnapshotLoader, type Tree, type TreeOptions } from '@grove/tree';
-import { contextOf } from '@grove/engine/dist/testing/engine-context';
+import { contextOf } from '@grove/engine/testing/engine-context';
 import type { HistoryListener } from '../environment/simulated-history';
 import type { Report } from '../violation';
 import { withholdOutput } from './silent-divergence-clients';

@@ -1,6 +1,6 @@
 import type { WatchEventType } from '@grove/wire';
-import { grants } from '@grove/tree/dist/testing/reference-access';
-import type { ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
+import { grants } from '@grove/tree/testing/reference-access';
+import type { ReferenceChange } from '@grove/tree/testing/reference-tree';
 import type { History, ObservedEvent, SessionEntry, SessionRecord, WatchName } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';

@@ -1,11 +1,11 @@
-import { Divergence } from '@grove/engine/dist/integrity/divergence';
-import { MemoryScrubber } from '@grove/engine/dist/integrity/memory-scrubber';
-import { SnapshotConfirmation } from '@grove/engine/dist/integrity/snapshot-confirmation';
-import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/dist/snapshots/snapshot-transfers';
-import { Witnesses } from '@grove/engine/dist/integrity/witnesses';
+import { Divergence } from '@grove/engine/internal/integrity/divergence';
+import { MemoryScrubber } from '@grove/engine/internal/integrity/memory-scrubber';
+import { SnapshotConfirmation } from '@grove/engine/internal/integrity/snapshot-confirmation';
+import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/internal/snapshots/snapshot-transfers';
+import { Witnesses } from '@grove/engine/internal/integrity/witnesses';
 import { CONFIRMED } from '@grove/storage';
-import { SnapshotWriter } from '@grove/tree/dist/snapshot/snapshot-writer';
-import type { Context } from '@grove/engine/dist/context';
+import { SnapshotWriter } from '@grove/tree/internal/snapshot/snapshot-writer';
+import type { Context } from '@grove/engine/internal/context';
 
 /** This file removes the defences against a corrupted state (P11) one at a time, to verify that the simulation notices. */
 

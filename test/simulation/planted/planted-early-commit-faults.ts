@@ -22,11 +22,11 @@ interface Core {
 type Announce = (core: Core, leading: Leading) => void;
 
 function corePrototype(): Core {
-  return (raftModuleExporting('core.js', 'Core').Core as { prototype: Core }).prototype;
+  return (raftModuleExporting('core', 'Core').Core as { prototype: Core }).prototype;
 }
 
 function wrapAnnounce(wrap: (announce: Announce) => Announce): void {
-  const earlyCommit = raftModuleExporting('early-commit.js', 'announceDurable');
+  const earlyCommit = raftModuleExporting('early-commit', 'announceDurable');
   earlyCommit.announceDurable = wrap(earlyCommit.announceDurable as Announce);
 }
 
@@ -42,7 +42,7 @@ export function announceUnsynced(): void {
 
 /** Deliberate bug: the leader counts its own copy before its sync, and so applies a block that no quorum has stored. */
 export function countUnsyncedCopy(): void {
-  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  const commit = raftModuleExporting('commit', 'advanceCommit');
   const advance = commit.advanceCommit as (core: Core) => void;
   commit.advanceCommit = (core: Core): void => {
     const { durableIndex } = core.persists;
@@ -62,7 +62,7 @@ export function readBelowAnnounced(): void {
 
 /** The leader advances its commit index only every 30 ms. This is safe, and widens the window in which a follower is ahead of it. */
 export function commitLate(): void {
-  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  const commit = raftModuleExporting('commit', 'advanceCommit');
   const advance = commit.advanceCommit as (core: Core) => void;
   const advancedAtMs = new WeakMap<Core, number>();
   commit.advanceCommit = (core: Core): void => {
@@ -96,7 +96,7 @@ export function commitEarlyWhileDamaged(): void {
     return this.isQuorumOfThreeWith(peer) && !this.isConfigPending;
   };
   // The early commit usually completes the repair in the same step, which hides it from the invariants. Delaying a repair is safe.
-  const commit = raftModuleExporting('commit.js', 'checkLogRepaired');
+  const commit = raftModuleExporting('commit', 'checkLogRepaired');
   const checkLogRepaired = commit.checkLogRepaired as (core: Core) => void;
   commit.checkLogRepaired = (core: Core): void => {
     if (core.commitIndex <= core.following.leaderCommit) checkLogRepaired(core);
@@ -106,7 +106,7 @@ export function commitEarlyWhileDamaged(): void {
 /** Deliberate bug: a follower commits blocks of earlier terms by counting replicas. */
 export function commitEarlyAcrossTerms(): void {
   announceToAll();
-  raftModuleExporting('early-commit.js', 'commitEarly').commitEarly = (core: Core): void => {
+  raftModuleExporting('early-commit', 'commitEarly').commitEarly = (core: Core): void => {
     const index = Math.min(core.following.leaderDurable, core.following.matched, core.persists.durableIndex);
     if (index > core.commitIndex && core.leader !== null && core.mayCommitEarlyWith(core.leader)) core.commitIndex = index;
   };

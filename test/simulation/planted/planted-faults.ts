@@ -161,7 +161,7 @@ interface CommitState {
 
 /** Makes the leader commit any log block that is stored on a majority, including blocks of older terms (Raft figure 3.7). */
 function commitOlderTerms(): void {
-  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  const commit = raftModuleExporting('commit', 'advanceCommit');
   commit.advanceCommit = (core: CommitState): void => {
     const { leading } = core;
     if (leading === null) return;

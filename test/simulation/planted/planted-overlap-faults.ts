@@ -1,10 +1,10 @@
-import { IdempotentWrites } from '@grove/engine/dist/unary/idempotent-writes';
-import type { PendingCalls } from '@grove/engine/dist/unary/pending-calls';
-import { SessionLeadership } from '@grove/engine/dist/sessions/session-leadership';
-import { SilenceLedger } from '@grove/engine/dist/sessions/silence-ledger';
-import { SilenceReporter } from '@grove/engine/dist/sessions/silence-reporter';
-import { LeaderPreference } from '@grove/engine/dist/consensus/leader-preference';
-import { RequestIds } from '@grove/tree/dist/state/request-ids';
+import { IdempotentWrites } from '@grove/engine/internal/unary/idempotent-writes';
+import type { PendingCalls } from '@grove/engine/internal/unary/pending-calls';
+import { SessionLeadership } from '@grove/engine/internal/sessions/session-leadership';
+import { SilenceLedger } from '@grove/engine/internal/sessions/silence-ledger';
+import { SilenceReporter } from '@grove/engine/internal/sessions/silence-reporter';
+import { LeaderPreference } from '@grove/engine/internal/consensus/leader-preference';
+import { RequestIds } from '@grove/tree/internal/state/request-ids';
 import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that show only if faults overlap, repeat or outlast a retention period. */
@@ -24,7 +24,7 @@ export function refuseWritesAfterPause(): void {
 /** Deliberate bug: the leader confirms sessions without evidence of a quorum, and every pause postpones its step-down. */
 export function confirmWithoutQuorum(): void {
   (SessionLeadership.prototype as unknown as { afterQuorumRound(callback: () => void): void }).afterQuorumRound = (callback) => callback();
-  const lease = raftModuleExporting('lease.js', 'postponeQuorumCheck');
+  const lease = raftModuleExporting('lease', 'postponeQuorumCheck');
   lease.postponeQuorumCheck = (core: { readonly nowMs: number }, leading: { quorumCheckFromMs: number }, delayMs: number): void => {
     leading.quorumCheckFromMs = Math.max(leading.quorumCheckFromMs, core.nowMs + delayMs);
   };

@@ -1,15 +1,15 @@
-import { ReadBarrier } from '@grove/engine/dist/reads/read-barrier';
-import { SessionExpiry } from '@grove/engine/dist/sessions/session-expiry';
-import { HistoryRecorder } from '@grove/engine/dist/history/history-recorder';
-import { VoterClocks } from '@grove/engine/dist/log/voter-clocks';
+import { ReadBarrier } from '@grove/engine/internal/reads/read-barrier';
+import { SessionExpiry } from '@grove/engine/internal/sessions/session-expiry';
+import { HistoryRecorder } from '@grove/engine/internal/history/history-recorder';
+import { VoterClocks } from '@grove/engine/internal/log/voter-clocks';
 import { SnapshotStore } from '@grove/storage';
 import { Tree, WatchTable, type EntryView, type Outcome } from '@grove/tree';
-import { ChangeHistory } from '@grove/tree/dist/state/change-history';
-import { QuotaTable } from '@grove/tree/dist/state/quota-table';
-import { RequestIds } from '@grove/tree/dist/state/request-ids';
-import { RowWriter } from '@grove/tree/dist/snapshot/row-writer';
+import { ChangeHistory } from '@grove/tree/internal/state/change-history';
+import { QuotaTable } from '@grove/tree/internal/state/quota-table';
+import { RequestIds } from '@grove/tree/internal/state/request-ids';
+import { RowWriter } from '@grove/tree/internal/snapshot/row-writer';
 import { EntryKind } from '@grove/wire';
-import type { Context } from '@grove/engine/dist/context';
+import type { Context } from '@grove/engine/internal/context';
 
 /** This file patches deliberate bugs into the compiled tree, session and watch modules, to verify that the simulation detects them. */
 

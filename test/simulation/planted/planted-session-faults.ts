@@ -1,18 +1,18 @@
-import { emptyAnswer } from '@grove/engine/dist/responses/empty-answer';
-import { Divergence } from '@grove/engine/dist/integrity/divergence';
-import { DigestGuard } from '@grove/engine/dist/integrity/digest-guard';
-import { WritePath } from '@grove/engine/dist/replica/write-path';
-import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
-import { replacement } from '@grove/engine/dist/membership/configuration-rules';
-import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
-import { IncarnationAdmission } from '@grove/engine/dist/membership/incarnation-admission';
-import { SessionConnection } from '@grove/engine/dist/connections/session-connection';
+import { emptyAnswer } from '@grove/engine/internal/responses/empty-answer';
+import { Divergence } from '@grove/engine/internal/integrity/divergence';
+import { DigestGuard } from '@grove/engine/internal/integrity/digest-guard';
+import { WritePath } from '@grove/engine/internal/replica/write-path';
+import { ChangeRequests } from '@grove/engine/internal/membership/change-requests';
+import { replacement } from '@grove/engine/internal/membership/configuration-rules';
+import { PeerProcesses } from '@grove/engine/internal/consensus/peer-processes';
+import { IncarnationAdmission } from '@grove/engine/internal/membership/incarnation-admission';
+import { SessionConnection } from '@grove/engine/internal/connections/session-connection';
 import { WatchTable } from '@grove/tree';
-import { PagedChildren } from '@grove/tree/dist/operations/paged-children';
-import { SessionExecutor } from '@grove/tree/dist/operations/session-executor';
-import { Field } from '@grove/tree/dist/memory/znode-columns';
+import { PagedChildren } from '@grove/tree/internal/operations/paged-children';
+import { SessionExecutor } from '@grove/tree/internal/operations/session-executor';
+import { Field } from '@grove/tree/internal/memory/znode-columns';
 import { isWrite, operationTypeOf, type RequestView, type SessionResponseBuilder } from '@grove/wire';
-import type { Context } from '@grove/engine/dist/context';
+import type { Context } from '@grove/engine/internal/context';
 
 /**
  * This file patches deliberate bugs into the compiled modules, to verify that the simulation detects them. The bugs affect session features

@@ -1,8 +1,8 @@
-import { PingTracker } from '@grove/client/dist/session/ping-tracker';
-import { HostedSessions } from '@grove/engine/dist/connections/hosted-sessions';
-import type { Context } from '@grove/engine/dist/context';
-import { Lease } from '@grove/engine/dist/reads/lease';
-import { ClientEviction } from '@grove/engine/dist/replica/client-eviction';
+import { PingTracker } from '@grove/client/internal/session/ping-tracker';
+import { HostedSessions } from '@grove/engine/internal/connections/hosted-sessions';
+import type { Context } from '@grove/engine/internal/context';
+import { Lease } from '@grove/engine/internal/reads/lease';
+import { ClientEviction } from '@grove/engine/internal/replica/client-eviction';
 import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that strand the clients of a slow replica or link (P13 and P14). */
@@ -11,7 +11,7 @@ const contextOf = (component: object): Context => (component as { context: Conte
 
 /** Deliberate bug: a replica applies only the blocks that are on its own disk. */
 export function applyAfterSync(): void {
-  const { prototype } = raftModuleExporting('core.js', 'Core').Core as { prototype: object };
+  const { prototype } = raftModuleExporting('core', 'Core').Core as { prototype: object };
   Object.defineProperty(prototype, 'isFarAheadOfDisk', { value: true });
 }
 

@@ -1,14 +1,14 @@
 import { createRequire } from 'node:module';
 import { BackupReader } from '@grove/continuous-backup';
-import type * as ObjectNames from '@grove/continuous-backup/dist/format/object-names';
-import { TermShipper } from '@grove/continuous-backup/dist/shipping/term-shipper';
+import type * as ObjectNames from '@grove/continuous-backup/format/object-names';
+import { TermShipper } from '@grove/continuous-backup/internal/shipping/term-shipper';
 import type { beginRecoveredCluster } from '@grove/engine';
-import { LogClock } from '@grove/engine/dist/log/log-clock';
-import { LocalPurge } from '@grove/engine/dist/maintenance/local-purge';
-import { LogReplay } from '@grove/engine/dist/log/log-replay';
-import { SnapshotSchedule } from '@grove/engine/dist/snapshots/snapshot-schedule';
+import { LogClock } from '@grove/engine/internal/log/log-clock';
+import { LocalPurge } from '@grove/engine/internal/maintenance/local-purge';
+import { LogReplay } from '@grove/engine/internal/log/log-replay';
+import { SnapshotSchedule } from '@grove/engine/internal/snapshots/snapshot-schedule';
 import { Tree } from '@grove/tree';
-import type { Context } from '@grove/engine/dist/context';
+import type { Context } from '@grove/engine/internal/context';
 import { WALL_START_MS } from '../environment/simulated-replica';
 import type { BackupInvariant } from './backup-checks';
 
@@ -36,7 +36,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   'empty-parent-not-skipped': {
     violates: 'name',
     seed: 1,
-    plant: () => replace(exportsOf('@grove/tree/dist/state/sequence-floor'), 'nextSequence', () => (creations: number) => creations),
+    plant: () => replace(exportsOf('@grove/tree/internal/state/sequence-floor'), 'nextSequence', () => (creations: number) => creations),
   },
   'recoveries-skip-alike': {
     violates: 'name',
@@ -61,7 +61,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
     seed: 1,
     plant: () =>
       replace(
-        exportsOf('@grove/engine/dist/startup/new-cluster'),
+        exportsOf('@grove/engine/internal/startup/new-cluster'),
         'beginRecoveredCluster',
         (begin: typeof beginRecoveredCluster): typeof begin =>
           (options, ports, { tree, lineage, term }, done) =>
@@ -78,7 +78,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
     seed: 10,
     plant: () =>
       replace(
-        exportsOf('@grove/continuous-backup/dist/format/object-names'),
+        exportsOf('@grove/continuous-backup/format/object-names'),
         'snapshotObject',
         (name: typeof ObjectNames.snapshotObject): typeof name =>
           (fields, isEncrypted) =>
@@ -128,6 +128,6 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   'merged-object-missed': {
     violates: 'verification',
     seed: 73,
-    plant: () => replace(exportsOf('@grove/continuous-backup/dist/format/log-path'), 'covers', () => () => false),
+    plant: () => replace(exportsOf('@grove/continuous-backup/internal/format/log-path'), 'covers', () => () => false),
   },
 };

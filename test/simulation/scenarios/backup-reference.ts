@@ -1,5 +1,5 @@
 import type { Tree } from '@grove/tree';
-import type { ReferenceTree } from '@grove/tree/dist/testing/reference-tree';
+import type { ReferenceTree } from '@grove/tree/testing/reference-tree';
 import { BlockBodyReader } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import { replay } from '../replay';

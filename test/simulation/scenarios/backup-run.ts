@@ -1,4 +1,4 @@
-import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
+import { ApplyLoop } from '@grove/engine/internal/log/apply-loop';
 import type { Block } from '@grove/raft';
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, encodeOperation, encodeUtf8, lineageOf, type Operation } from '@grove/wire';

@@ -1,7 +1,7 @@
 import { Shipper, messageOf, type ShippingSource } from '@grove/continuous-backup';
-import { StorageError } from '@grove/continuous-backup/dist/storage/object-storage';
-import { FeedSource } from '@grove/replica/dist/backup/feed-source';
-import { LogRetainer, RETAINER_POLL_MS } from '@grove/replica/dist/backup/log-retainer';
+import { StorageError } from '@grove/continuous-backup/internal/storage/object-storage';
+import { FeedSource } from '@grove/replica/internal/backup/feed-source';
+import { LogRetainer, RETAINER_POLL_MS } from '@grove/replica/internal/backup/log-retainer';
 import type { EventOwner } from '../environment/event-queue';
 import type { ReplicaProcess } from '../environment/simulated-replica';
 import type { AsyncLoop } from './backup-loop';

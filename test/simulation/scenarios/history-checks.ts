@@ -1,8 +1,8 @@
 import { AssertionError, deepStrictEqual } from 'node:assert';
-import { eventsField } from '@grove/engine/dist/watches/disk-replay';
+import { eventsField } from '@grove/engine/internal/watches/disk-replay';
 import { HistoryError, historyQueries, openChangeSource, type HistoryQueries, type QueryContext } from '@grove/history';
-import { collect, SUPERUSER } from '@grove/history/dist/testing/memory-history';
-import { compareQueries } from '@grove/history/dist/testing/reference-queries';
+import { collect, SUPERUSER } from '@grove/history/testing/memory-history';
+import { compareQueries } from '@grove/history/testing/reference-queries';
 import type { SeededRandom } from '@grove/test-kit';
 import { EventType } from '@grove/tree';
 import { decodeWatchResponse, ErrorCode, END_OF_ZXID, type Moment } from '@grove/wire';

@@ -1,7 +1,7 @@
 import { FileHistoryStore, type ChangeSource } from '@grove/history';
-import { FileQueue } from '@grove/history/dist/files/file-queue';
-import { HistoryFiles } from '@grove/history/dist/files/history-files';
-import { Moments } from '@grove/history/dist/query/moments';
+import { FileQueue } from '@grove/history/internal/files/file-queue';
+import { HistoryFiles } from '@grove/history/internal/files/history-files';
+import { Moments } from '@grove/history/internal/query/moments';
 import { Tree } from '@grove/tree';
 
 const store = FileHistoryStore.prototype;

@@ -1,5 +1,5 @@
 import { beginRecoveredCluster, readDataDir, type EnginePorts, type RescuedDataDir } from '@grove/engine';
-import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
+import { ApplyLoop } from '@grove/engine/internal/log/apply-loop';
 import type { Block } from '@grove/raft';
 import type { CheckedRun } from './history-checks';
 import type { HistoryReplica, HistoryWorld } from './history-replica';

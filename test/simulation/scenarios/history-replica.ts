@@ -1,5 +1,5 @@
 import { Engine, type EngineOptions, type EnginePorts, type HistoryStore } from '@grove/engine';
-import { HistoryRecorder } from '@grove/engine/dist/history/history-recorder';
+import { HistoryRecorder } from '@grove/engine/internal/history/history-recorder';
 import { FileHistoryStore } from '@grove/history';
 import type { Block } from '@grove/raft';
 import type { SeededRandom } from '@grove/test-kit';

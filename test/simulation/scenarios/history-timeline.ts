@@ -1,4 +1,4 @@
-import { ReferenceHistory, type ReferenceRecovery } from '@grove/history/dist/testing/reference-history';
+import { ReferenceHistory, type ReferenceRecovery } from '@grove/history/testing/reference-history';
 import type { Block } from '@grove/raft';
 import type { HistoryPoint } from '@grove/wire';
 

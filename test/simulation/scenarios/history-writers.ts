@@ -1,6 +1,6 @@
 import type { EngineApi, UnaryCall } from '@grove/engine';
-import { SUPERUSER } from '@grove/history/dist/testing/memory-history';
-import { CALLERS, randomWrite } from '@grove/history/dist/testing/random-writes';
+import { SUPERUSER } from '@grove/history/testing/memory-history';
+import { CALLERS, randomWrite } from '@grove/history/testing/random-writes';
 import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
 import { Phase, type EventQueue } from '../environment/event-queue';

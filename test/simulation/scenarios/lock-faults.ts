@@ -1,4 +1,4 @@
-import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import type { TestCluster, TestReplica } from '@grove/engine/testing/test-cluster';
 import type { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
 import type { Trace } from '../trace';
 

@@ -1,6 +1,6 @@
 import type { EngineApi, Verifier } from '@grove/engine';
-import { ROOT, address, requestChange } from '@grove/engine/dist/testing/member-commands';
-import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { ROOT, address, requestChange } from '@grove/engine/testing/member-commands';
+import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 import { GroveError } from '@grove/client';
 import { ErrorCode, type MembershipChange } from '@grove/wire';
 import type { HoldRequest, HoldResponse } from '@grove/recipe-service';

@@ -1,5 +1,5 @@
 import { ReadOvertakenError } from '@grove/client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import type { Cache, Hold, Recipes } from '@grove/recipes';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
 import { CoordinationWorkload } from '../clients/coordination-workload';

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { SUPERUSER } from '@grove/history/dist/testing/memory-history';
+import { SUPERUSER } from '@grove/history/testing/memory-history';
 import {
   Cluster,
   Planner,
@@ -18,7 +18,7 @@ import {
 } from '@grove/subtree';
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, Right, isWrite, type PastZnode, type RestoreStep } from '@grove/wire';
-import { isWithin } from '@grove/wire/dist/client/znode-path';
+import { isWithin } from '@grove/wire/client/znode-path';
 import { Trace } from '../trace';
 import { ViolationError } from '../violation';
 import { plantedRequest, type SubtreeFault } from './subtree-faults';

@@ -1,7 +1,7 @@
-import { MemoryHistory, SUPERUSER } from '@grove/history/dist/testing/memory-history';
+import { MemoryHistory, SUPERUSER } from '@grove/history/testing/memory-history';
 import type { SeededRandom } from '@grove/test-kit';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { decodeAnswer, type DecodedAnswer } from '@grove/tree/dist/testing/tree-driver';
+import { decodeAnswer, type DecodedAnswer } from '@grove/tree/testing/tree-driver';
 import { EntryKind, Right, encodeOperation, isWrite, type Acl, type Operation, type Stat } from '@grove/wire';
 
 export interface ZnodeState {

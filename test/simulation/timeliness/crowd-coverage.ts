@@ -1,5 +1,5 @@
-import { AttachQueue } from '@grove/engine/dist/sessions/session-attach-queue';
-import { OutgoingFrames } from '@grove/engine/dist/delivery/outgoing-frames';
+import { AttachQueue } from '@grove/engine/internal/sessions/session-attach-queue';
+import { OutgoingFrames } from '@grove/engine/internal/delivery/outgoing-frames';
 
 export interface CrowdCounts {
   /** Number of ticks that held back a batch of events. */

@@ -1,4 +1,4 @@
-import { defaultSessionOptions } from '@grove/client/dist/session';
+import { defaultSessionOptions } from '@grove/client/session';
 import { SeededRandom } from '@grove/test-kit';
 import { EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';

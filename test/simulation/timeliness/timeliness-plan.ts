@@ -1,4 +1,4 @@
-import { defaultSessionOptions } from '@grove/client/dist/session';
+import { defaultSessionOptions } from '@grove/client/session';
 import { SeededRandom } from '@grove/test-kit';
 import type { DiskPlan } from '../environment/simulated-disk';
 import type { NetworkPlan } from '../environment/simulated-network';

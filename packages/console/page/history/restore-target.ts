@@ -1,4 +1,4 @@
-import { isWithin } from '@grove/wire/dist/client/znode-path';
+import { isWithin } from '@grove/wire/client/znode-path';
 import { commonRootOf } from '../tree-relations';
 import { ancestorsOf, isReserved } from '../tree/paths';
 import type { HistoryEntry } from './history-entry';

@@ -1,5 +1,5 @@
 import { parseLockNode } from '@grove/lock-rules';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { comparePaths } from '../tree/natural-order';
 import { nameOf } from '../tree/paths';
 

@@ -1,4 +1,4 @@
-import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
+import { isWithin, parentOf } from '@grove/wire/client/znode-path';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { parseLockNode } from '@grove/lock-rules';

@@ -1,6 +1,6 @@
 import { parseLockNode } from '@grove/lock-rules';
 import type { Json } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { nameOf } from '../tree/paths';
 import { isEphemeral } from '../tree/znode';
 import { registrationOf, type Registration } from './registration';

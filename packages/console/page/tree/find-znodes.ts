@@ -1,4 +1,4 @@
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { CallError } from '../calls';
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';

@@ -1,4 +1,4 @@
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { childOf, nameOf } from './paths';
 import { has, insert, merged, lowerBound, remove } from './sorted-names';
 

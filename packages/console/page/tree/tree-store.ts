@@ -1,5 +1,5 @@
 import type { Json } from '@grove/wire';
-import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { parentOf } from '@grove/wire/client/znode-path';
 import { CallError } from '../calls';
 import { followChanges } from '../follow-changes';
 import { Store } from '../store';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { ReadableStream } from 'node:stream/web';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
 import { SettingError } from '../storage/location';
 import { messageOf } from '../storage/object-storage';
 

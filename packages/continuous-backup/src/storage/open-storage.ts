@@ -10,7 +10,7 @@ const STALL_MS = 60_000;
 /** Returns the storage at a location, without waiting for it. `writer` is null for a reader. The AWS SDK is loaded only for S3. */
 export async function openStorage(location: Location, s3: S3Options, writer: WriterOptions | null = null): Promise<ObjectStorage> {
   if (location.type === 's3') {
-    const { openS3Storage } = await import('./s3-storage.js');
+    const { openS3Storage } = await import('./s3-storage.ts');
     return openS3Storage(location, s3, writer, STALL_MS);
   }
   if (writer === null) return new GuardedStorage(new DirectoryStorage(location.path), STALL_MS);

@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { proxyFor } from '@grove/http2/dist/proxy-selection';
-import { afterHandshake } from '@grove/http2/dist/tunnel-handshake';
+import { proxyFor } from '@grove/http2/proxy-selection';
+import { afterHandshake } from '@grove/http2/tunnel-handshake';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 

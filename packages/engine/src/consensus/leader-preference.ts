@@ -1,7 +1,6 @@
 import type { Raft, ReplicaId } from '@grove/raft';
+import { PREFERRED_VOTER_STABLE_MS } from '../defaults';
 
-/** A preferred voter must have been healthy for this long, so that a replica that keeps restarting causes no elections. */
-export const STABLE_MS = 10_000;
 /**
  * The wait for a voter doubles after each transfer to it, up to this limit, because the voter may fail to take over or may soon lose
  * leadership again. The wait is reset after twice this time without a transfer.
@@ -84,7 +83,7 @@ export class LeaderPreference {
 
   private stableMsOf(id: ReplicaId, nowMs: number): number {
     const backoff = this.backoffs.get(id);
-    return backoff === undefined || nowMs - backoff.atMs > 2 * STABLE_MS_MAX ? STABLE_MS : backoff.stableMs;
+    return backoff === undefined || nowMs - backoff.atMs > 2 * STABLE_MS_MAX ? PREFERRED_VOTER_STABLE_MS : backoff.stableMs;
   }
 
   endLeading(): void {

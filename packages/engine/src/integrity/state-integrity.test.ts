@@ -1,5 +1,5 @@
-import { Field } from '@grove/tree/dist/memory/znode-columns';
-import type { TreeState } from '@grove/tree/dist/state/tree-state';
+import { Field } from '@grove/tree/internal/memory/znode-columns';
+import type { TreeState } from '@grove/tree/internal/state/tree-state';
 import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8, type DigestSamples } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { PeerChannel } from '../ports';

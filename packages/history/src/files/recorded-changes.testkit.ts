@@ -1,4 +1,4 @@
-import { TestClient } from '@grove/engine/dist/testing/test-client';
+import { TestClient } from '@grove/engine/testing/test-client';
 import { decodeUtf8, ErrorCode, type Operation } from '@grove/wire';
 import type { ChangeBatch, ChangeSource } from '../history-source';
 import type { RecordedCluster } from './recorded-cluster.testkit';

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
-import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
-import { importedZnode, requestImport } from '@grove/engine/dist/testing/import-batches';
-import { ROOT, superuser } from '@grove/engine/dist/testing/member-commands';
-import { create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { memberContextOf } from '@grove/engine/testing/engine-context';
+import { importedZnode, requestImport } from '@grove/engine/testing/import-batches';
+import { ROOT, superuser } from '@grove/engine/testing/member-commands';
+import { create } from '@grove/engine/testing/test-client';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
 import { summaryOf } from '@grove/tree';
 import { decodeUtf8, encodeUtf8, ErrorCode, Right, type ImportBatch } from '@grove/wire';
 import type { ChangeSource } from '../history-source';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { create } from '@grove/engine/dist/testing/test-client';
+import { create } from '@grove/engine/testing/test-client';
 import { createAll, pathsOf, writer } from './recorded-changes.testkit';
 import { RecordedCluster } from './recorded-cluster.testkit';
 

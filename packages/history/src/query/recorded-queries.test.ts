@@ -1,7 +1,7 @@
-import { TestClient } from '@grove/engine/dist/testing/test-client';
-import { type TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient } from '@grove/engine/testing/test-client';
+import { type TestCluster } from '@grove/engine/testing/test-cluster';
 import type { Block } from '@grove/raft';
-import { previousChainOf } from '@grove/storage/dist/block-codec';
+import { previousChainOf } from '@grove/storage/internal/block-codec';
 import { SeededRandom } from '@grove/test-kit';
 import { RecordedCluster } from '../files/recorded-cluster.testkit';
 import type { HistorySource } from '../history-source';

@@ -1,8 +1,8 @@
-import { mayReceive, visibleDetails } from '@grove/engine/dist/watches/event-visibility';
-import { eventTypeFor } from '@grove/engine/dist/watches/change-events';
+import { mayReceive, visibleDetails } from '@grove/engine/internal/watches/event-visibility';
+import { eventTypeFor } from '@grove/engine/internal/watches/change-events';
 import { SeededRandom } from '@grove/test-kit';
 import { RequestedValues, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
-import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
+import { TreeDriver } from '@grove/tree/testing/tree-driver';
 import {
   ByteWriter,
   END_OF_ZXID,

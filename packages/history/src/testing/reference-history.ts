@@ -1,8 +1,8 @@
-import { configText } from '@grove/engine/dist/log/apply-loop';
+import { configText } from '@grove/engine/internal/log/apply-loop';
 import type { Block } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
-import { ReferenceTree, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
+import type { ReferenceAcl } from '@grove/tree/testing/reference-access';
+import { ReferenceTree, type ReferenceChange } from '@grove/tree/testing/reference-tree';
 import {
   BlockBodyReader,
   EntryKind,

@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert';
 import type { SeededRandom } from '@grove/test-kit';
-import { grants, identityOf, RIGHT, withoutHash, type ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
+import { grants, identityOf, RIGHT, withoutHash, type ReferenceAcl } from '@grove/tree/testing/reference-access';
 import { encodeCursor, ErrorCode, type Change, type Difference, type HistoryRange, type PastZnode } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { HistoryQueries, QueryContext } from '../history-queries';

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { copyBytes } from '@grove/tree/dist/memory/byte-arena';
+import { copyBytes } from '@grove/tree/memory/byte-arena';
 import type { StoredStat } from '../files/snapshot-file';
 
 /**

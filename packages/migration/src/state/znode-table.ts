@@ -1,5 +1,5 @@
-import { ByteArena } from '@grove/tree/dist/memory/byte-arena';
-import { finalMix } from '@grove/tree/dist/memory/final-mix';
+import { ByteArena } from '@grove/tree/memory/byte-arena';
+import { finalMix } from '@grove/tree/memory/final-mix';
 import { ZnodeRecord } from './znode-record';
 
 /** The index is divided by the top bits of the hash, so that growing it never moves more than a small share of the entries. */

@@ -3,7 +3,7 @@ import { Feature } from '../feature-level';
 import { AnswerEncoder } from '../operations/answer-encoder';
 import { loadSnapshot, TreeDriver, type Applied } from '../testing/tree-driver';
 import type { EntryView } from '../types';
-import { REQUEST_ID_KEPT_MS } from './request-ids';
+import { REQUEST_ID_KEPT_MS } from './request-id-limits';
 
 const LEVEL = Feature.unstoredMessages;
 const SESSION_ID = 2;

@@ -3,7 +3,8 @@ import { Feature } from '../feature-level';
 import { loadSnapshot, TEST_LIMITS, TreeDriver, type Applied } from '../testing/tree-driver';
 import { Tree } from '../tree';
 import { DigestSum, ItemHasher } from './digest';
-import { REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN, REQUEST_IDS_MAX, RequestIds } from './request-ids';
+import { REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN, REQUEST_IDS_MAX } from './request-id-limits';
+import { REQUEST_ID_BYTES_MAX, RequestIds } from './request-ids';
 
 const idOf = (n: number): Uint8Array => new Uint8Array(Int32Array.of(n, n * 3, 7, ~n).buffer);
 const sequential: Operation = { type: 'create', path: '/s-', data: new Uint8Array(0), kind: 'persistent', sequential: true };

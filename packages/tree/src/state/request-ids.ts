@@ -3,6 +3,7 @@ import { finalMix } from '../memory/final-mix';
 import { invalidReference } from '../memory/invalid-reference';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { authenticatedNames } from './identity';
+import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from './request-id-limits';
 
 /**
  * Stores the responses to unary writes that carry a request ID, which makes retries idempotent. The table is replicated and is part of the
@@ -13,11 +14,7 @@ import { authenticatedNames } from './identity';
  */
 
 export const REQUEST_ID_BYTES = 16;
-export const REQUEST_IDS_MAX = 100_000;
 export const REQUEST_ID_BYTES_MAX = 64 * 1024 * 1024;
-export const REQUEST_ID_KEPT_MS = 5 * 60_000;
-/** No load evicts a younger ID. Admission throttles new IDs instead, if their number becomes too large. */
-export const REQUEST_ID_KEPT_MS_MIN = 30_000;
 /** A larger response is stored in a table of its own, which has no minimum age. The record of its ID then has the code `STORED_APART`. */
 export const SMALL_RESPONSE_BYTES_MAX = 256;
 /** No write returns this code. */

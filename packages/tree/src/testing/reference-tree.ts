@@ -21,7 +21,7 @@ import {
 } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
-import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from '../state/request-ids';
+import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from '../state/request-id-limits';
 import {
   ANONYMOUS,
   OPEN_ACL,

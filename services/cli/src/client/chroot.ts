@@ -1,4 +1,4 @@
-import { absolutePath, isReserved, relativePath } from '@grove/subtree/dist/paths';
+import { absolutePath, isReserved, relativePath } from '@grove/subtree/paths';
 
 /** Converts between the paths of a command, which are relative to the chroot, and the cluster's full paths. */
 

@@ -1,4 +1,4 @@
-import * as migration from '@grove/migration/dist/operator-error';
+import * as migration from '@grove/migration/operator-error';
 import { CliError } from '../errors/cli-error';
 import { Interrupted } from '../output/interrupt';
 

@@ -1,5 +1,5 @@
 import { currentPems, type TlsOptions } from '@grove/client';
-import { authOfFile, parseAuth, tokenOfFile } from '@grove/client/dist/credential-files';
+import { authOfFile, parseAuth, tokenOfFile } from '@grove/client/credential-files';
 import { secretFileMistake } from '@grove/http2';
 import { isClusterId } from '@grove/wire';
 import { asUsageError, usageError } from '../errors/cli-error';

@@ -1,5 +1,5 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
-import { liftedDenialError } from '@grove/subtree/dist/denials';
+import { liftedDenialError } from '@grove/subtree/denials';
 import { POLICY_PATH } from '@grove/wire';
 import { CliError, hasCode } from '../errors/cli-error';
 import type { Context } from './context';

@@ -8,7 +8,7 @@ import {
   type PastSubtree,
   type Stat,
 } from '@grove/client';
-import { isUnchangedSince } from '@grove/subtree/dist/paths';
+import { isUnchangedSince } from '@grove/subtree/paths';
 import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';
 import type { Context } from './context';

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/client/dist/variables';
+import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/client/variables';
 import { cleanSetting } from '@grove/wire';
 import { durationIn } from '../input/duration';
 import type { Environment } from './declaration';

@@ -3,14 +3,14 @@ import type { Context } from '../client/context';
 import { lazily, parseInteger, type Handler, type ToAction } from './declaration';
 import type { RemoveOptions } from './subtree/remove';
 
-const remove = lazily(async () => (await import('./subtree/remove.js')).remove);
+const remove = lazily(async () => (await import('./subtree/remove.ts')).remove);
 
 /** Each entry has zkCli's name, the command whose arguments and options it shares, and that command's handler. */
 const EQUIVALENTS: readonly (readonly [string, string, Handler])[] = [
-  ['getAcl', 'acl get', lazily(async () => (await import('./acl/acl.js')).getAcl)],
-  ['setAcl', 'acl set', lazily(async () => (await import('./acl/acl.js')).setAcl)],
-  ['getAllChildrenNumber', 'count', lazily(async () => (await import('./znode/subtree.js')).countDescendants)],
-  ['getEphemerals', 'ephemerals', lazily(async () => (await import('./znode/subtree.js')).listEphemerals)],
+  ['getAcl', 'acl get', lazily(async () => (await import('./acl/acl.ts')).getAcl)],
+  ['setAcl', 'acl set', lazily(async () => (await import('./acl/acl.ts')).setAcl)],
+  ['getAllChildrenNumber', 'count', lazily(async () => (await import('./znode/subtree.ts')).countDescendants)],
+  ['getEphemerals', 'ephemerals', lazily(async () => (await import('./znode/subtree.ts')).listEphemerals)],
 ];
 
 /** Declares zkCli's names for commands, which only `grove shell` accepts. Completion does not offer them. */

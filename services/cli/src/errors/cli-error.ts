@@ -1,5 +1,5 @@
 // The index of @grove/client would load the whole library, even for --help.
-import { GroveError } from '@grove/client/dist/session/grove-error';
+import { GroveError } from '@grove/client/session/grove-error';
 import { isFinalCause, ErrorCode, forbiddenPathCharacter } from '@grove/wire';
 
 /** An expected error with a one-line message for the user. */

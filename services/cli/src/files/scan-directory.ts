@@ -10,8 +10,8 @@ import {
   isAlias,
   isPathFile,
   resolveAlias,
-} from '@grove/subtree/dist/export-layout';
-import { parseMetadata, type Metadata } from '@grove/subtree/dist/export-metadata';
+} from '@grove/subtree/export-layout';
+import { parseMetadata, type Metadata } from '@grove/subtree/export-metadata';
 import { Right, forbiddenPathCharacter, parentOf, type Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { GitIgnored } from './git-ignored';

@@ -1,8 +1,8 @@
 import { mkdir, readFile, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { inParallel } from '@grove/subtree';
-import { METADATA_FILE, RESERVED_PATH_BYTES, layOut } from '@grove/subtree/dist/export-layout';
-import { formatMetadata, type Metadata } from '@grove/subtree/dist/export-metadata';
+import { METADATA_FILE, RESERVED_PATH_BYTES, layOut } from '@grove/subtree/export-layout';
+import { formatMetadata, type Metadata } from '@grove/subtree/export-metadata';
 import type { Acl } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { pathList } from '../output/path-lists';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { normalizePem } from '@grove/client';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
 import { asUsageError, formatError, usageError } from '../errors/cli-error';
 
 /** Reads the file given to a command-line option. `option` names the option in errors. */

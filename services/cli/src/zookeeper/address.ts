@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import type { ZooKeeperAddress } from '@grove/migration/dist/zookeeper-client/access';
+import type { ZooKeeperAddress } from '@grove/migration/zookeeper-client/access';
 import { isReserved } from '@grove/subtree';
 import { usageError } from '../errors/cli-error';
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import { urlToHttpOptions } from 'node:url';
-import { proxyFor, type Environment } from '@grove/http2/dist/proxy-selection';
+import { proxyFor, type Environment } from '@grove/http2/proxy-selection';
 import { trustAnchors } from '@grove/http2';
 import { isSafeSource, parseKeySet, type TokenSettings } from '../configuration/access';
 import { httpGet } from '../connections/http-get';

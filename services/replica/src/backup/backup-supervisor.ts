@@ -1,4 +1,4 @@
-import { locationText } from '@grove/continuous-backup/dist/storage/location';
+import { locationText } from '@grove/continuous-backup/storage/location';
 import type { BackupFeedApi } from '@grove/engine';
 import type { BackupMetrics, Logger } from '@grove/telemetry';
 import type { BackupSettings } from '../configuration/backup-settings';

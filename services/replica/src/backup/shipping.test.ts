@@ -12,12 +12,12 @@ import {
   type Moment,
   type PastState,
 } from '@grove/continuous-backup';
-import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
-import type { ObjectBody } from '@grove/continuous-backup/dist/storage/object-storage';
+import { DirectoryStorage } from '@grove/continuous-backup/internal/storage/directory-storage';
+import type { ObjectBody } from '@grove/continuous-backup/internal/storage/object-storage';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
-import { ROOT, awaitSuccess, requestChange } from '@grove/engine/dist/testing/member-commands';
-import { TestClient, create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { ROOT, awaitSuccess, requestChange } from '@grove/engine/testing/member-commands';
+import { TestClient, create } from '@grove/engine/testing/test-client';
+import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 import { FeedSource } from './feed-source';
 
 const DAY = 86_400_000;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { hasOnlyHardwareKeys, parseRecipients } from '@grove/continuous-backup/dist/format/recipients';
-import { SettingError, parseLocation, s3Options, type Location, type S3Options } from '@grove/continuous-backup/dist/storage/location';
+import { hasOnlyHardwareKeys, parseRecipients } from '@grove/continuous-backup/format/recipients';
+import { SettingError, parseLocation, s3Options, type Location, type S3Options } from '@grove/continuous-backup/storage/location';
 import { cleanSetting } from '@grove/wire';
 import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';

@@ -2,7 +2,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { allowsKeyUsage, secretFileMistake, trustAnchors } from '@grove/http2';
-import { NOT_PEM_TEXT } from '@grove/wire/dist/encoding/text-file';
+import { NOT_PEM_TEXT } from '@grove/wire/encoding/text-file';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
 import { parseCertificates, normalizePem } from './pem';

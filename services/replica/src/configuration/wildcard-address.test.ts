@@ -1,4 +1,4 @@
-import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 import { readConfiguration } from './configuration';
 
 const MEMBERS = '1=r1:7420,2=r2:7420,3=r3:7420';

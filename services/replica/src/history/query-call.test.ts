@@ -1,13 +1,16 @@
 import type { HistoryAccess, MissedEventsEnd, Refusal } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
-import { PAUSE_MS_MAX, TURN_MS, missedEventsPort } from './missed-events';
-import { QueryCall, STALLED_MS } from './query-call';
+import type * as MissedEvents from './missed-events';
+import type * as Calls from './query-call';
 import type { QueryDeps } from './query-deps';
 import type { QueryProcess } from './query-process';
 import { LONG_MS, QuerySlots } from './query-slots';
 
 jest.mock('node:timers/promises', () => ({ setTimeout: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)) }));
+const { PAUSE_MS_MAX, TURN_MS, missedEventsPort } = jest.requireActual<typeof MissedEvents>('./missed-events');
+const { QueryCall, STALLED_MS } = jest.requireActual<typeof Calls>('./query-call');
+
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 

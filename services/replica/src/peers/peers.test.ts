@@ -1,5 +1,5 @@
 import type { PeerChannel, PeerEvents } from '@grove/engine';
-import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
+import { PeerProcesses } from '@grove/engine/internal/consensus/peer-processes';
 import { createMetrics, type Metrics } from '@grove/telemetry';
 import type * as nodeDns from 'node:dns';
 import { once } from 'node:events';

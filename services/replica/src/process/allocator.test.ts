@@ -6,6 +6,7 @@ const hasGlibc = 'glibcVersionRuntime' in (process.report.getReport() as { heade
 
 /** Frees 20 MiB in buffers of the given size, and prints how many MiB the process keeps, before and after a trim. */
 const SCRIPT = `
+  require('./.config/register.cjs');
   const allocator = require(process.argv[1]).openAllocator({});
   const free = (mib) => {
     Array.from({ length: 20 / mib }, () => Buffer.alloc(mib << 20, 1)).length = 0;
@@ -29,8 +30,8 @@ const SCRIPT = `
   ['idle', 1, false],
   ['idle', 20, false],
 ])('while %s, keeping freed buffers of %i MiB until a trim is %s (needs glibc)', (activity, mib, isKept) => {
-  const compiled = join(__dirname, '..', '..', 'dist', 'process', 'allocator.js');
-  const output = execFileSync(process.execPath, ['--expose-gc', '-e', SCRIPT, compiled, activity, `${mib}`], { encoding: 'utf8' });
+  const file = join(__dirname, 'allocator.ts');
+  const output = execFileSync(process.execPath, ['--expose-gc', '-e', SCRIPT, file, activity, `${mib}`], { encoding: 'utf8' });
   expect((JSON.parse(output) as number[]).map((keptMib) => keptMib > 10)).toEqual([isKept, false]);
 });
 

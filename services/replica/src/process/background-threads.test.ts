@@ -18,8 +18,9 @@ const script = `
   const { readdirSync, readFileSync } = require('node:fs');
   const { getPriority } = require('node:os');
   const { promisify } = require('node:util');
-  const { openRocksDb } = require('./dist/disk/rocksdb-store');
-  const { BackgroundThreads } = require('./dist/process/background-threads');
+  require('../../.config/register.cjs');
+  const { openRocksDb } = require('./src/disk/rocksdb-store');
+  const { BackgroundThreads } = require('./src/process/background-threads');
 
   promisify(openRocksDb)(process.argv[1], 'snapshots', require('node:assert').ifError).then(async (store) => {
     const threads = new BackgroundThreads();

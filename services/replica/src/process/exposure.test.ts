@@ -1,4 +1,4 @@
-import { Policy } from '@grove/tree/dist/policy/policy';
+import { Policy } from '@grove/tree/internal/policy/policy';
 import { encodePolicy, rightNames, type AccessRule } from '@grove/wire';
 import { exposuresOf, type ListenerSettings } from './exposure';
 

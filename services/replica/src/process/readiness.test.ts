@@ -1,5 +1,5 @@
-import { TestClient, create } from '@grove/engine/dist/testing/test-client';
-import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient, create } from '@grove/engine/testing/test-client';
+import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 import { notUpReason } from './readiness';
 
 const reasonOf = ({ engine }: TestReplica): string | null => (engine === null ? 'down' : notUpReason(engine.status()));

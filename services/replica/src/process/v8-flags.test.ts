@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { V8_FLAGS } from './v8-flags';
 
-const SET_FLAGS = `require(${JSON.stringify(join(__dirname, '..', '..', 'dist', 'process', 'v8-flags.js'))}).setV8Flags();`;
+const SET_FLAGS = `require(${JSON.stringify(join(__dirname, 'v8-flags.ts'))}).setV8Flags();`;
 
 const node = (...args: string[]) => spawnSync(process.execPath, args, { encoding: 'utf8' });
 

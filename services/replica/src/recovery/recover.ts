@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyEmpty, openBackup, whyOutdated } from '@grove/backup';
-import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
-import { locationText } from '@grove/continuous-backup/dist/storage/location';
+import { hasTimeline } from '@grove/continuous-backup/reading/timeline-directory';
+import { locationText } from '@grove/continuous-backup/storage/location';
 import {
   beginRecoveredCluster,
   readDataDir,

@@ -1,6 +1,6 @@
 import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
 import { OpCode, Xid } from '@grove/zookeeper-wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import type { FakeEngine, FakeStream } from '../testing/fake-engine.testkit';
 import {
   serveEachTest,

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { OperationField, SessionResponseBuilder, encodeAnswer, visitSessionRequest, type OperationResult, type Stat } from '@grove/wire';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { readConfiguration, type Configuration } from '../configuration/configuration';
 import { FakeEngine, type FakeStream } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';

@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { TestClient } from '@grove/engine/dist/testing/test-client';
-import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
-import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { TestClient } from '@grove/engine/testing/test-client';
+import { TestCluster } from '@grove/engine/testing/test-cluster';
+import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { configured } from './connection.testkit';
 import { ZooKeeperServer } from './server';
 

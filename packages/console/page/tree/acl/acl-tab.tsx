@@ -1,5 +1,5 @@
 import type { Json } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/rights';
+import { isMasked } from '@grove/wire/client/rights';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { usePolling } from '../../cluster/use-polling';

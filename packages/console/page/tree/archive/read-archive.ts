@@ -7,9 +7,9 @@ import {
   isAlias,
   isPathFile,
   resolveAlias,
-} from '@grove/subtree/dist/export-layout';
-import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/dist/export-metadata';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
+} from '@grove/subtree/export-layout';
+import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/export-metadata';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
 import { sha256, toHex } from '../bytes';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';

@@ -1,5 +1,5 @@
-import { METADATA_SUFFIX, hasExportedFile, layOut } from '@grove/subtree/dist/export-layout';
-import { formatMetadata } from '@grove/subtree/dist/export-metadata';
+import { METADATA_SUFFIX, hasExportedFile, layOut } from '@grove/subtree/export-layout';
+import { formatMetadata } from '@grove/subtree/export-metadata';
 import { zipSync, type Zippable } from 'fflate';
 import { sha256, type Bytes } from '../bytes';
 import type { ZnodeRecord } from '../transfer/znode-record';

@@ -1,4 +1,4 @@
-import { METADATA_SUFFIX } from '@grove/subtree/dist/export-layout';
+import { METADATA_SUFFIX } from '@grove/subtree/export-layout';
 import { unzipSync, ZipPassThrough, type UnzipFileInfo } from 'fflate';
 import { checkLimits, dataBytesMax, znodesMax } from '../transfer/znode-record';
 

@@ -1,5 +1,5 @@
 import { pathProblem } from '@grove/subtree';
-import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
+import { isWithin, parentOf } from '@grove/wire/client/znode-path';
 import { childOf, isReserved, nameOf } from '../paths';
 
 /** Returns the path, or throws if znodes cannot be written there. */

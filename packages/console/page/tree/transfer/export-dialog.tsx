@@ -1,5 +1,5 @@
 import { relativePath } from '@grove/subtree';
-import { isMasked } from '@grove/wire/dist/client/rights';
+import { isMasked } from '@grove/wire/client/rights';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countText } from '../../count-text';

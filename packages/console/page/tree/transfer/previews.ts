@@ -11,7 +11,7 @@ import {
   type Step,
   type Znode,
 } from '@grove/subtree';
-import { isWithin } from '@grove/wire/dist/client/znode-path';
+import { isWithin } from '@grove/wire/client/znode-path';
 import { callInOrder } from '../in-order';
 import { MAY_BE_INCOMPLETE, checkDenials, mayHideZnodes } from '../policy-restriction';
 import { omissionsIn, type Notice } from './notice';

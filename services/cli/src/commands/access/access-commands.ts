@@ -1,21 +1,21 @@
 import { Argument, type Command } from 'commander';
 import { lazily, type Handler, type ToAction } from '../declaration';
 
-const applyPolicy = lazily(async () => (await import('./access-policy.js')).applyPolicy);
-const closeAccess = lazily(async () => (await import('./access-policy.js')).closeAccess);
-const initAccess = lazily(async () => (await import('./access-policy.js')).initAccess);
-const removePolicy = lazily(async () => (await import('./access-policy.js')).removePolicy);
-const setAnonymous = lazily(async () => (await import('./access-policy.js')).setAnonymous);
-const showPolicy = lazily(async () => (await import('./access-policy.js')).showPolicy);
-const addToRole = lazily(async () => (await import('./access-rules.js')).addToRole);
-const deny = lazily(async () => (await import('./access-rules.js')).deny);
-const grant = lazily(async () => (await import('./access-rules.js')).grant);
-const removeFromRole = lazily(async () => (await import('./access-rules.js')).removeFromRole);
-const revoke = lazily(async () => (await import('./access-rules.js')).revoke);
-const undeny = lazily(async () => (await import('./access-rules.js')).undeny);
-const addUser = lazily(async () => (await import('./access-users.js')).addUser);
-const removeUser = lazily(async () => (await import('./access-users.js')).removeUser);
-const setPassword = lazily(async () => (await import('./access-users.js')).setPassword);
+const applyPolicy = lazily(async () => (await import('./access-policy.ts')).applyPolicy);
+const closeAccess = lazily(async () => (await import('./access-policy.ts')).closeAccess);
+const initAccess = lazily(async () => (await import('./access-policy.ts')).initAccess);
+const removePolicy = lazily(async () => (await import('./access-policy.ts')).removePolicy);
+const setAnonymous = lazily(async () => (await import('./access-policy.ts')).setAnonymous);
+const showPolicy = lazily(async () => (await import('./access-policy.ts')).showPolicy);
+const addToRole = lazily(async () => (await import('./access-rules.ts')).addToRole);
+const deny = lazily(async () => (await import('./access-rules.ts')).deny);
+const grant = lazily(async () => (await import('./access-rules.ts')).grant);
+const removeFromRole = lazily(async () => (await import('./access-rules.ts')).removeFromRole);
+const revoke = lazily(async () => (await import('./access-rules.ts')).revoke);
+const undeny = lazily(async () => (await import('./access-rules.ts')).undeny);
+const addUser = lazily(async () => (await import('./access-users.ts')).addUser);
+const removeUser = lazily(async () => (await import('./access-users.ts')).removeUser);
+const setPassword = lazily(async () => (await import('./access-users.ts')).setPassword);
 
 /** Declares `grove access` and its subcommands. */
 

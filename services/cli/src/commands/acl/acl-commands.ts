@@ -2,9 +2,9 @@ import type { Command } from 'commander';
 import { addRecursiveOption, lazily, parseInteger, skipHiddenOption, type ToAction } from '../declaration';
 import { atOption } from '../history/history-commands';
 
-const getAcl = lazily(async () => (await import('./acl.js')).getAcl);
-const setAcl = lazily(async () => (await import('./acl.js')).setAcl);
-const whoAmI = lazily(async () => (await import('./acl.js')).whoAmI);
+const getAcl = lazily(async () => (await import('./acl.ts')).getAcl);
+const setAcl = lazily(async () => (await import('./acl.ts')).setAcl);
+const whoAmI = lazily(async () => (await import('./acl.ts')).whoAmI);
 
 export const aclHelp = `
 An ACL is a comma-separated list of SCHEME:ID:RIGHTS entries, such as world:anyone:r,auth::cdrwa.

@@ -2,13 +2,13 @@ import type { Command } from 'commander';
 import { durationIn } from '../../input/duration';
 import { addRecursiveOption, ignoreDenialsOption, lazily, parsePositiveInteger, type ToAction } from '../declaration';
 
-const drillBackup = lazily(async () => (await import('./backup-drill.js')).drillBackup);
-const inspectBackup = lazily(async () => (await import('./backup-inspect.js')).inspectBackup);
-const exportMoment = lazily(async () => (await import('./backup-read.js')).exportMoment);
-const listPeriods = lazily(async () => (await import('./backup-read.js')).listPeriods);
-const verifyBackup = lazily(async () => (await import('./backup-read.js')).verifyBackup);
-const saveBackup = lazily(async () => (await import('./backup-save.js')).saveBackup);
-const restoreBackup = lazily(async () => (await import('./backup-restore.js')).restoreBackup);
+const drillBackup = lazily(async () => (await import('./backup-drill.ts')).drillBackup);
+const inspectBackup = lazily(async () => (await import('./backup-inspect.ts')).inspectBackup);
+const exportMoment = lazily(async () => (await import('./backup-read.ts')).exportMoment);
+const listPeriods = lazily(async () => (await import('./backup-read.ts')).listPeriods);
+const verifyBackup = lazily(async () => (await import('./backup-read.ts')).verifyBackup);
+const saveBackup = lazily(async () => (await import('./backup-save.ts')).saveBackup);
+const restoreBackup = lazily(async () => (await import('./backup-restore.ts')).restoreBackup);
 
 /** Declares `grove backup` and its subcommands. */
 

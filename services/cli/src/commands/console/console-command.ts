@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { lazily, type ToAction } from '../declaration';
 
-const serveConsole = lazily(async () => (await import('./console.js')).serveConsole);
+const serveConsole = lazily(async () => (await import('./console.ts')).serveConsole);
 
 const portDefault = 7480;
 

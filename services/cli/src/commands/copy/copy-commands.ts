@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { DATA_FILE, METADATA_FILE } from '@grove/subtree/dist/export-layout';
+import { DATA_FILE, METADATA_FILE } from '@grove/subtree/export-layout';
 import type { Command } from 'commander';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
@@ -9,11 +9,11 @@ import type { MirrorCommandOptions } from './mirror';
 import { addZooKeeperOptions, zooKeeperOptionsOf, type Direction } from '../zookeeper-options';
 import { lazily, skipHiddenOption, type Environment, type ToAction } from '../declaration';
 
-const exportDirectory = lazily(async () => (await import('./export.js')).exportDirectory);
-const importDirectory = lazily(async () => (await import('./import.js')).importDirectory);
-const mirror = lazily(async () => (await import('./mirror.js')).mirror);
+const exportDirectory = lazily(async () => (await import('./export.ts')).exportDirectory);
+const importDirectory = lazily(async () => (await import('./import.ts')).importDirectory);
+const mirror = lazily(async () => (await import('./mirror.ts')).mirror);
 
-const readSecurity = lazily(async () => (await import('../../zookeeper/security.js')).readSecurity);
+const readSecurity = lazily(async () => (await import('../../zookeeper/security.ts')).readSecurity);
 
 const zooKeeperHelp = `
 Copying between ZooKeeper and Grove:

@@ -6,7 +6,7 @@ import {
   type OpenSide,
   type WriteOutcome,
   type Znode,
-} from '@grove/migration/dist/mirror/side';
+} from '@grove/migration/mirror/side';
 import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
 import { withWholeTree } from '../../client/session';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';

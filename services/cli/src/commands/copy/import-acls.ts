@@ -10,9 +10,9 @@ import {
   type Step,
   type Znode,
 } from '@grove/subtree';
-import { METADATA_FILE } from '@grove/subtree/dist/export-layout';
+import { METADATA_FILE } from '@grove/subtree/export-layout';
 import { Right, parentOf, type Acl } from '@grove/wire';
-import { isMasked } from '@grove/wire/dist/client/rights';
+import { isMasked } from '@grove/wire/client/rights';
 import type { Scan } from '../../files/scan-directory';
 import type { Surplus } from './surplus-znodes';
 

@@ -1,10 +1,10 @@
 import type { Acl } from '@grove/client';
-import { credentialFiles } from '@grove/migration/dist/mirror/credential-file';
-import { follow } from '@grove/migration/dist/mirror/follow';
-import type { OpenSide } from '@grove/migration/dist/mirror/side';
-import type { CopyState } from '@grove/migration/dist/mirror/copy-state';
-import { zooKeeperSides } from '@grove/migration/dist/mirror/zookeeper-side';
-import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/access';
+import { credentialFiles } from '@grove/migration/mirror/credential-file';
+import { follow } from '@grove/migration/mirror/follow';
+import type { OpenSide } from '@grove/migration/mirror/side';
+import type { CopyState } from '@grove/migration/mirror/copy-state';
+import { zooKeeperSides } from '@grove/migration/mirror/zookeeper-side';
+import type { ZooKeeperSecurity } from '@grove/migration/zookeeper-client/access';
 import { absolutePath } from '@grove/subtree';
 import { parseAcl } from '../../input/acl-text';
 import { isReservedIn, withoutChroot } from '../../client/chroot';

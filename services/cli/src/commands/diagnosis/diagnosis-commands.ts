@@ -3,14 +3,14 @@ import { durationIn } from '../../input/duration';
 import { FENCING_WARNING } from '../../output/help-constants';
 import { lazily, type ToAction } from '../declaration';
 
-const check = lazily(async () => (await import('./check.js')).check);
-const leader = lazily(async () => (await import('./leader.js')).leader);
-const transferLeader = lazily(async () => (await import('./leader.js')).transferLeader);
-const closeSession = lazily(async () => (await import('./session-close.js')).closeSession);
-const sessions = lazily(async () => (await import('./sessions.js')).sessions);
-const status = lazily(async () => (await import('./status.js')).status);
-const top = lazily(async () => (await import('./top.js')).top);
-const showVersions = lazily(async () => (await import('./version.js')).showVersions);
+const check = lazily(async () => (await import('./check.ts')).check);
+const leader = lazily(async () => (await import('./leader.ts')).leader);
+const transferLeader = lazily(async () => (await import('./leader.ts')).transferLeader);
+const closeSession = lazily(async () => (await import('./session-close.ts')).closeSession);
+const sessions = lazily(async () => (await import('./sessions.ts')).sessions);
+const status = lazily(async () => (await import('./status.ts')).status);
+const top = lazily(async () => (await import('./top.ts')).top);
+const showVersions = lazily(async () => (await import('./version.ts')).showVersions);
 
 /** Declares `grove status`, `check`, `sessions`, `session`, `leader`, `top` and `version`. */
 

@@ -93,7 +93,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('-n, --limit <number>', 'list at most this many changes; 0 lists all', parseLimit, LOG_LIMIT)
     .option('--no-diff', 'print one line per change, without data')
     .addHelpText('after', logHelp)
-    .action(toAction(lazily(async () => (await import('./log.js')).log)));
+    .action(toAction(lazily(async () => (await import('./log.ts')).log)));
 
   const diff = program
     .command('diff <path>')
@@ -103,7 +103,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('--no-diff', 'print one line per znode, without data');
   addNoRecursiveOption(diff, 'compare only the znode, without its descendants')
     .addHelpText('after', diffHelp)
-    .action(toAction(lazily(async () => (await import('./diff.js')).diff)));
+    .action(toAction(lazily(async () => (await import('./diff.ts')).diff)));
 
   const restore = program
     .command('restore <path>')
@@ -124,17 +124,17 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('-y, --yes', 'do not ask for confirmation');
   addNoRecursiveOption(restore, 'restore only the znode, without its descendants')
     .addHelpText('after', restoreHelp)
-    .action(toAction(lazily(async () => (await import('./restore.js')).restore)));
+    .action(toAction(lazily(async () => (await import('./restore.ts')).restore)));
 
   const history = program.command('history').description('show or purge the history that the replicas retain');
   history
     .command('status')
     .description('show the period and the disk space that each replica retains')
-    .action(toAction(lazily(async () => (await import('./retention.js')).historyStatus)));
+    .action(toAction(lazily(async () => (await import('./retention.ts')).historyStatus)));
   history
     .command('purge')
     .description('irreversibly delete the history on every replica')
     .option('-y, --yes', 'do not ask for confirmation; required if there is no terminal')
     .addHelpText('after', purgeHelp)
-    .action(toAction(lazily(async () => (await import('./retention.js')).purgeHistory)));
+    .action(toAction(lazily(async () => (await import('./retention.ts')).purgeHistory)));
 }

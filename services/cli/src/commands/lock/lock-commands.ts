@@ -4,9 +4,9 @@ import { lazily, parsePositiveInteger, type ToAction } from '../declaration';
 import { addRegisterCommand } from './register-command';
 import { durationIn } from '../../input/duration';
 
-const holders = lazily(async () => (await import('./holders.js')).holders);
-const elect = lazily(async () => (await import('./lock.js')).elect);
-const lock = lazily(async () => (await import('./lock.js')).lock);
+const holders = lazily(async () => (await import('./holders.ts')).holders);
+const elect = lazily(async () => (await import('./lock.ts')).elect);
+const lock = lazily(async () => (await import('./lock.ts')).lock);
 
 /** Declares `grove lock`, `grove elect` and `grove holders`. */
 

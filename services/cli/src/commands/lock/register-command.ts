@@ -47,5 +47,5 @@ export function addRegisterCommand(program: Command, toAction: ToAction): void {
       if (isTuned && register.getOptionValue('check') === undefined)
         register.error('error: --check-interval and --check-timeout require a health check; add --check COMMAND');
     })
-    .action(toAction(lazily(async () => (await import('./register.js')).register)));
+    .action(toAction(lazily(async () => (await import('./register.ts')).register)));
 }

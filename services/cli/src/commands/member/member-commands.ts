@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import { lazily, parseInteger, type ToAction } from '../declaration';
 
-const addMembers = lazily(async () => (await import('./member.js')).addMembers);
-const demoteMembers = lazily(async () => (await import('./member.js')).demoteMembers);
-const initialize = lazily(async () => (await import('./init.js')).initialize);
-const showMembers = lazily(async () => (await import('./member.js')).showMembers);
-const moveMembers = lazily(async () => (await import('./member.js')).moveMembers);
-const promoteMembers = lazily(async () => (await import('./member.js')).promoteMembers);
-const raiseLevel = lazily(async () => (await import('./member.js')).raiseLevel);
-const removeMembers = lazily(async () => (await import('./member.js')).removeMembers);
+const addMembers = lazily(async () => (await import('./member.ts')).addMembers);
+const demoteMembers = lazily(async () => (await import('./member.ts')).demoteMembers);
+const initialize = lazily(async () => (await import('./init.ts')).initialize);
+const showMembers = lazily(async () => (await import('./member.ts')).showMembers);
+const moveMembers = lazily(async () => (await import('./member.ts')).moveMembers);
+const promoteMembers = lazily(async () => (await import('./member.ts')).promoteMembers);
+const raiseLevel = lazily(async () => (await import('./member.ts')).raiseLevel);
+const removeMembers = lazily(async () => (await import('./member.ts')).removeMembers);
 
 const initHelp = `
 Replicas with empty data directories wait until you run this command, once, for the whole cluster. Every replica in

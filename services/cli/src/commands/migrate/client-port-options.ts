@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { PortOptions } from '@grove/migration/dist/migrate/client-port/port-access';
+import type { PortOptions } from '@grove/migration/migrate/client-port/port-access';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import type { Environment, Handler } from '../declaration';
@@ -18,8 +18,8 @@ export function addClientPortOptions(command: Command, environment: Environment,
 /** Validates those options, and passes them to the handler as the option `clientPort`. */
 export function withClientPort(handler: Handler, environment: Environment, direction: Direction = 'from'): Handler {
   return async (context: Context, servers: never, options: Readonly<Partial<Record<Direction, string>>>) => {
-    const { parseConnectString } = await import('../../zookeeper/address.js');
-    const { readSecurity } = await import('../../zookeeper/security.js');
+    const { parseConnectString } = await import('../../zookeeper/address.ts');
+    const { readSecurity } = await import('../../zookeeper/security.ts');
     const text = options[direction];
     const address = text === undefined ? null : parseConnectString(text);
     if (address !== null && address.path !== '/')

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { ALLOWABLE_BACK_TOPICS, ALLOWABLE_TOPICS } from '@grove/migration/dist/migrate/topics';
+import { ALLOWABLE_BACK_TOPICS, ALLOWABLE_TOPICS } from '@grove/migration/migrate/topics';
 import { durationIn } from '../../input/duration';
 import { addClientPortOptions, withClientPort } from './client-port-options';
 import { lazily, type Environment, type ToAction } from '../declaration';
@@ -98,13 +98,13 @@ function addRunOptions(command: Command, environment: Environment): Command {
 
 export function addMigrateCommands(parent: Command, toAction: ToAction, environment: Environment): void {
   const migrate = parent.command('migrate').description('replace a ZooKeeper ensemble, keeping its versions, zxids and sessions');
-  const check = lazily(async () => (await import('./check.js')).check);
-  const run = lazily(async () => (await import('./run.js')).run);
-  const rehearse = lazily(async () => (await import('./run.js')).rehearse);
-  const back = lazily(async () => (await import('./back.js')).back);
-  const unfence = lazily(async () => (await import('./unfence.js')).unfence);
-  const verify = lazily(async () => (await import('./verify.js')).verify);
-  const serve = lazily(async () => (await import('./serve.js')).serve);
+  const check = lazily(async () => (await import('./check.ts')).check);
+  const run = lazily(async () => (await import('./run.ts')).run);
+  const rehearse = lazily(async () => (await import('./run.ts')).rehearse);
+  const back = lazily(async () => (await import('./back.ts')).back);
+  const unfence = lazily(async () => (await import('./unfence.ts')).unfence);
+  const verify = lazily(async () => (await import('./verify.ts')).verify);
+  const serve = lazily(async () => (await import('./serve.ts')).serve);
 
   addSourceOptions(migrate.command('check <servers...>'))
     .description("print the Grove settings that match ZooKeeper's, and list what will differ")

@@ -1,9 +1,9 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { lazily, parsePositiveInteger, type ToAction } from '../declaration';
 
-const listQuotas = lazily(async () => (await import('./quota.js')).listQuotas);
-const removeQuota = lazily(async () => (await import('./quota.js')).removeQuota);
-const setQuota = lazily(async () => (await import('./quota.js')).setQuota);
+const listQuotas = lazily(async () => (await import('./quota.ts')).listQuotas);
+const removeQuota = lazily(async () => (await import('./quota.ts')).removeQuota);
+const setQuota = lazily(async () => (await import('./quota.ts')).setQuota);
 
 export function addQuotaCommands(program: Command, toAction: ToAction): void {
   const quota = program.command('quota').description('limit the number of znodes and bytes in a subtree');

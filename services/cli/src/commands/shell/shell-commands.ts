@@ -6,10 +6,10 @@ import type { WorkingDirectory } from './working-directory';
 import type { Terminal } from '../../output/terminal';
 import { lazily, type ToAction } from '../declaration';
 
-const complete = lazily(async () => (await import('./complete.js')).complete);
-const changeDirectory = lazily(async () => (await import('./directory.js')).changeDirectory);
-const printDirectory = lazily(async () => (await import('./directory.js')).printDirectory);
-const shell = lazily(async () => (await import('./shell.js')).shell);
+const complete = lazily(async () => (await import('./complete.ts')).complete);
+const changeDirectory = lazily(async () => (await import('./directory.ts')).changeDirectory);
+const printDirectory = lazily(async () => (await import('./directory.ts')).printDirectory);
+const shell = lazily(async () => (await import('./shell.ts')).shell);
 
 /** Declares `grove shell`, the commands that exist only in the shell, and `grove completion`. */
 

@@ -2,9 +2,9 @@ import type { Command } from 'commander';
 import { UNDO_HINT_ZNODES_MIN } from '../../output/help-constants';
 import { addRecursiveOption, ignoreDenialsOption, lazily, parseInteger, skipHiddenOption, type ToAction } from '../declaration';
 
-const copy = lazily(async () => (await import('./copy.js')).copy);
-const move = lazily(async () => (await import('./copy.js')).move);
-const remove = lazily(async () => (await import('./remove.js')).remove);
+const copy = lazily(async () => (await import('./copy.ts')).copy);
+const move = lazily(async () => (await import('./copy.ts')).move);
+const remove = lazily(async () => (await import('./remove.ts')).remove);
 
 /** Declares `grove rm`, `cp` and `mv`. */
 

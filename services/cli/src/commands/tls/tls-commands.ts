@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { lazily, parsePositiveInteger, type Handler, type ToAction } from '../declaration';
 
-const keepSecrets = lazily(async () => (await import('./keep-secrets.js')).keepSecrets);
-const initTls = lazily(async () => (await import('./tls.js')).initTls);
-const issueHosts = lazily(async () => (await import('./tls.js')).issueHosts);
-const issueClients = lazily(async () => (await import('./tls.js')).issueClients);
-const renewTls = lazily(async () => (await import('./tls.js')).renewTls);
-const revokeCertificates = lazily(async () => (await import('./revocation.js')).revokeCertificates);
-const listCertificates = lazily(async () => (await import('./revocation.js')).listCertificates);
+const keepSecrets = lazily(async () => (await import('./keep-secrets.ts')).keepSecrets);
+const initTls = lazily(async () => (await import('./tls.ts')).initTls);
+const issueHosts = lazily(async () => (await import('./tls.ts')).issueHosts);
+const issueClients = lazily(async () => (await import('./tls.ts')).issueClients);
+const renewTls = lazily(async () => (await import('./tls.ts')).renewTls);
+const revokeCertificates = lazily(async () => (await import('./revocation.ts')).revokeCertificates);
+const listCertificates = lazily(async () => (await import('./revocation.ts')).listCertificates);
 
 const tlsHelp = `
 Only revoke and list contact the cluster, as a superuser. The directory holds:

@@ -61,8 +61,8 @@ export function addWatchCommand(program: Command, toAction: ToAction): void {
     .action(
       toAction(async (context: Context, path: string, options: WatchCommandOptions) => {
         const command = watch.args.slice(1);
-        if (command.length === 0) return (await import('./watch.js')).watch(context, path, options);
-        return (await import('./watch-and-run.js')).watchAndRun(context, path, command, options);
+        if (command.length === 0) return (await import('./watch.ts')).watch(context, path, options);
+        return (await import('./watch-and-run.ts')).watchAndRun(context, path, command, options);
       }),
     );
 }

@@ -9,18 +9,18 @@ import { atOption } from '../history/history-commands';
 import { addSubtreeCommands } from '../subtree/subtree-commands';
 import { addWatchCommand } from '../watch/watch-command';
 
-const list = lazily(async () => (await import('./list.js')).list);
-const multi = lazily(async () => (await import('./multi.js')).multi);
-const countDescendants = lazily(async () => (await import('./subtree.js')).countDescendants);
-const listEphemerals = lazily(async () => (await import('./subtree.js')).listEphemerals);
-const tree = lazily(async () => (await import('./tree.js')).tree);
-const create = lazily(async () => (await import('./znode.js')).create);
-const exists = lazily(async () => (await import('./znode.js')).exists);
-const get = lazily(async () => (await import('./znode.js')).get);
-const put = lazily(async () => (await import('./znode.js')).put);
-const set = lazily(async () => (await import('./znode.js')).set);
-const stat = lazily(async () => (await import('./znode.js')).stat);
-const sync = lazily(async () => (await import('./znode.js')).sync);
+const list = lazily(async () => (await import('./list.ts')).list);
+const multi = lazily(async () => (await import('./multi.ts')).multi);
+const countDescendants = lazily(async () => (await import('./subtree.ts')).countDescendants);
+const listEphemerals = lazily(async () => (await import('./subtree.ts')).listEphemerals);
+const tree = lazily(async () => (await import('./tree.ts')).tree);
+const create = lazily(async () => (await import('./znode.ts')).create);
+const exists = lazily(async () => (await import('./znode.ts')).exists);
+const get = lazily(async () => (await import('./znode.ts')).get);
+const put = lazily(async () => (await import('./znode.ts')).put);
+const set = lazily(async () => (await import('./znode.ts')).set);
+const stat = lazily(async () => (await import('./znode.ts')).stat);
+const sync = lazily(async () => (await import('./znode.ts')).sync);
 
 const TTL_MS_MAX = 2 ** 40 - 1;
 

@@ -3,12 +3,13 @@
  * BENCH_TURNS_FILE. Time spent waiting for a CPU is excluded. A 1 ms timer takes the readings, so each reading may include up to 1 ms of
  * earlier iterations.
  */
-import { appendFileSync, closeSync, openSync, readSync } from 'node:fs';
-import { isMainThread } from 'node:worker_threads';
+const { appendFileSync, closeSync, openSync, readSync } = require('node:fs');
+const { isMainThread } = require('node:worker_threads');
 
 const NOTED_MS_MIN = 2;
 
-function watchTurns(file: string): () => void {
+/** @type {(file: string) => () => void} */
+function watchTurns(file) {
   const statistics = openSync('/proc/thread-self/schedstat', 'r');
   const text = Buffer.alloc(64);
   let beforeMs = Infinity;
@@ -28,7 +29,7 @@ function watchTurns(file: string): () => void {
 const file = process.env['BENCH_TURNS_FILE'];
 // The meter is switched on and off by a signal, because its timer would slow down other measurements if it ran all the time.
 if (file !== undefined && isMainThread) {
-  let stop: (() => void) | null = null;
+  let stop = null;
   process.on('SIGUSR2', () => {
     stop?.();
     stop = stop === null && process.platform === 'linux' ? watchTurns(file) : null;

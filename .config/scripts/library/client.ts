@@ -1,0 +1,3 @@
+/** The exports that both npm packages have. In this repository's examples, `grovekeeper` resolves to this file. */
+export * from '@grove/client';
+export * from '@grove/recipes';

@@ -1,0 +1,3 @@
+/** The entry point of the `grovekeeper` package. */
+export * from './client';
+export * from './local-cluster';
