@@ -4,7 +4,7 @@
  * simulator runs) imports no Node module.
  */
 const { join } = require('node:path');
-const { purePackages, allowedImports, pureLibraries } = require('./pure-code.cjs');
+const { purePackages, pureLibraries } = require('./pure-code.cjs');
 const { layouts } = require('./folder-order.cjs');
 
 /** Most rules do not apply to test files. */
@@ -13,29 +13,45 @@ const notTests = '[.]test[.]ts$';
 const sourceOf = (names) => `^packages/(${names.join('|')})/src/`;
 /** @type {(text: string) => string} */
 const escape = (text) => text.replace(/[/.]/g, '[$&]');
-const everyPackage = [
-  'raft',
-  'wire',
-  'tree',
-  'storage',
-  'subtree',
-  'engine',
-  'gssapi',
-  'lock-rules',
-  'recipe-service',
-  'diagnosis',
-  'client',
-  'telemetry',
-  'recipes',
-  'http2',
-  'zookeeper-wire',
-  'console',
-  'local-cluster',
-  'backup',
-  'continuous-backup',
-  'history',
-  'migration',
-];
+
+/**
+ * The other packages whose code a directory may import, in addition to its own. `a/b` stands for `packages/a/src/b`. An import of
+ * types alone is always allowed, because it loads nothing.
+ * @type {Record<string, string[]>}
+ */
+const allowedImports = {
+  'packages/raft/': [],
+  'packages/wire/': [],
+  'packages/http2/': [],
+  'packages/platform/': [],
+  'packages/access-policy/': ['wire'],
+  'packages/zookeeper-wire/': ['wire'],
+  'packages/subtree/': ['wire'],
+  'packages/storage/': ['wire', 'raft'],
+  'packages/tree/': ['wire', 'access-policy', 'recipes/lock-rules'],
+  'packages/engine/': ['wire', 'access-policy', 'raft', 'tree', 'storage'],
+  'packages/recipes/': ['wire', 'engine'],
+  'packages/recipes/src/lock-rules/': [],
+  'packages/history/': ['wire', 'access-policy', 'raft', 'tree', 'storage', 'engine'],
+  'packages/backup/': ['wire', 'platform', 'raft', 'tree', 'storage', 'engine'],
+  'packages/typescript/': ['wire', 'access-policy', 'http2', 'platform', 'recipes/lock-rules'],
+  'packages/local-cluster/': ['console'],
+  'packages/console/src/': ['wire', 'typescript', 'diagnosis'],
+  'packages/migration/': ['wire', 'access-policy', 'platform', 'typescript', 'diagnosis', 'subtree', 'tree', 'zookeeper-wire'],
+  'services/cli/': [
+    ...['wire', 'access-policy', 'platform', 'typescript', 'diagnosis', 'subtree', 'recipes/lock-rules'],
+    ...['backup', 'console', 'local-cluster', 'migration'],
+  ],
+  // These two run in the browser.
+  'packages/diagnosis/': ['wire/client/znode-path'],
+  'packages/console/page/': [
+    ...['diagnosis', 'subtree', 'recipes/lock-rules', 'access-policy/certificate-subject', 'platform/text-file'],
+    ...['wire/client/rights', 'wire/client/path-characters', 'wire/client/znode-path'],
+  ],
+};
+/** @type {(name: string) => string} */
+const pathOf = (name) => name.replace(/^[^/]+\/?/, (directory) => `^packages/${directory.replace('/', '')}/src/`);
+const testSupport = [notTests, '[.]testkit[.]ts$', '/testing/'];
 
 /** The replica's files that are not part of its core. A new file or directory belongs to the core unless it is listed here. */
 const replicaFeatures = [
@@ -46,8 +62,9 @@ const replicaFeatures = [
 /** The entry points that join the core and the features. */
 const replicaEntryPoints = '^services/replica/src/(main|server-program|worker-program)[.]ts$';
 const replicaCore = { path: '^services/replica/src/', pathNot: [...replicaFeatures, replicaEntryPoints, notTests, '[.]testkit[.]ts$'] };
-const featurePackages = ['zookeeper-wire', 'gssapi', 'recipe-service', 'history', 'subtree', 'backup', 'continuous-backup'];
+const featurePackages = ['zookeeper-wire', 'platform/gssapi', 'recipes', 'history', 'subtree', 'backup'];
 
+const pureSources = [sourceOf(purePackages), '^packages/typescript/src/session/'];
 /** Pure code gets its checksum from node:zlib, which does no I/O for it. */
 const checksum = '^packages/storage/src/crc32c[.]ts$';
 
@@ -72,7 +89,7 @@ module.exports = {
       comment: 'The import cannot be resolved.',
       severity: 'error',
       // These programs run in a directory where the packed packages are installed.
-      from: { pathNot: ['^test/integration/packaging/programs/', '^packages/recipes/examples/'] },
+      from: { pathNot: ['^test/integration/packaging/programs/', '^packages/typescript/examples/'] },
       to: { couldNotResolve: true },
     },
     {
@@ -93,29 +110,22 @@ module.exports = {
       name: 'pure-imports-no-node',
       comment: 'Code that the simulator runs must get time, randomness, disk and network access through injected interfaces.',
       severity: 'error',
-      from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: [notTests, checksum] },
+      from: { path: pureSources, pathNot: [notTests, checksum] },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'pure-imports-only-computation',
       comment: 'Code that the simulator runs may import only the libraries listed in pure-code.cjs.',
       severity: 'error',
-      from: { path: sourceOf(purePackages), pathNot: [notTests, checksum] },
+      from: { path: pureSources, pathNot: [notTests, checksum] },
       to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
     },
-    {
-      name: 'client-session-is-pure',
-      comment: "The client's session logic must not do I/O, because it runs in the simulator.",
+    ...Object.entries(allowedImports).map(([directory, allowed]) => ({
+      name: `imports-of-${directory}`,
+      comment: `${directory} may import: ${allowed.join(', ') || 'no other package'}.`,
       severity: 'error',
-      from: { path: '^packages/client/src/session/', pathNot: notTests },
-      to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
-    },
-    ...purePackages.map((name) => ({
-      name: `imports-of-${name}`,
-      comment: `packages/${name} may import: ${allowedImports[name]?.join(', ') || 'nothing'}.`,
-      severity: 'error',
-      from: { path: sourceOf([name]), pathNot: notTests },
-      to: { path: sourceOf(everyPackage.filter((other) => other !== name && !allowedImports[name]?.includes(other))) },
+      from: { path: `^${directory}`, pathNot: testSupport },
+      to: { path: '^(packages|services)/', pathNot: [`^${directory}`, ...allowed.map(pathOf)], dependencyTypesNot: ['type-only'] },
     })),
     ...layouts.flatMap(({ source, order, shared }) =>
       order.map((directory, position) => ({
@@ -142,111 +152,24 @@ module.exports = {
       severity: 'error',
       from: replicaCore,
       to: {
-        path: `^packages/(${featurePackages.join('|')})/`,
-        pathNot: '^packages/continuous-backup/src/(storage/location|format/recipients)[.]',
+        path: featurePackages.map(pathOf),
+        pathNot: '^packages/backup/src/continuous/(storage/location|format/recipients)[.]|/lock-rules/',
         dependencyTypesNot: ['type-only'],
       },
     },
     {
-      name: 'client-imports',
-      comment: "Clients may import the protocol, but not a replica's internals.",
+      name: 'no-library',
+      comment: 'An application that installs the client gets these packages, so they use no library but grpc-js.',
       severity: 'error',
-      from: { path: '^(packages/(client|migration)|services/cli)/src/', pathNot: notTests },
-      to: { path: `${sourceOf(['raft', 'storage', 'engine'])}|^services/replica/` },
-    },
-    {
-      name: 'tree-in-the-command',
-      comment: 'The client and the CLI may use the state machine only through packages/migration and packages/backup.',
-      severity: 'error',
-      from: { path: '^(packages/client|services/cli)/src/', pathNot: notTests },
-      to: { path: sourceOf(['tree']) },
-    },
-    {
-      name: 'zookeeper-in-the-command',
-      comment: "The client and the CLI may use ZooKeeper's protocol only through packages/migration.",
-      severity: 'error',
-      from: { path: '^(packages/client|services/cli)/src/', pathNot: notTests },
-      to: { path: sourceOf(['zookeeper-wire']) },
-    },
-    {
-      name: 'telemetry-imports',
-      comment: 'The telemetry package must not depend on other packages.',
-      severity: 'error',
-      from: { path: sourceOf(['telemetry']), pathNot: notTests },
-      to: { path: sourceOf(everyPackage.filter((name) => name !== 'telemetry')) },
-    },
-    {
-      name: 'http2-imports',
-      comment: 'The HTTP/2 package must not depend on other packages or on libraries.',
-      severity: 'error',
-      from: { path: sourceOf(['http2']), pathNot: notTests },
-      to: { path: [sourceOf(everyPackage.filter((name) => name !== 'http2')), 'node_modules/'] },
-    },
-    {
-      name: 'local-imports',
-      comment: 'The local cluster runs replicas as child processes. It may import only the console, and no library.',
-      severity: 'error',
-      from: { path: sourceOf(['local-cluster']), pathNot: notTests },
-      to: { path: [sourceOf(everyPackage.filter((name) => !['local-cluster', 'console'].includes(name))), 'node_modules/'] },
-    },
-    {
-      name: 'console-imports',
-      comment: "The console's server is a proxy. It may import only the client, the wire package and the libraries that build its stubs.",
-      severity: 'error',
-      from: { path: sourceOf(['console']), pathNot: notTests },
-      to: {
-        path: [
-          sourceOf(everyPackage.filter((name) => !['console', 'client', 'wire'].includes(name))),
-          'node_modules/',
-          '^packages/console/page/',
-        ],
-        pathNot: 'node_modules/(@grpc|protobufjs)/',
-        dependencyTypesNot: ['type-only'],
-      },
-    },
-    {
-      name: 'page-imports',
-      comment: "The console's page may import only its own files, the I/O-free packages that it shares with the CLI, and its libraries.",
-      severity: 'error',
-      from: { path: '^packages/console/page/', pathNot: notTests },
-      to: {
-        path: ['^packages/', '^services/', 'node_modules/'],
-        pathNot: [
-          '^packages/console/page/',
-          sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/src/(client/(rights|path-characters|znode-path)|encoding/(certificate-subject|text-file))\\.',
-          'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
-        ],
-        dependencyTypesNot: ['type-only'],
-      },
-    },
-    {
-      name: 'diagnosis-imports',
-      comment: 'The diagnosis package also runs in the browser, so it may import only types and the path functions.',
-      severity: 'error',
-      from: { path: sourceOf(['diagnosis']), pathNot: notTests },
-      to: { pathNot: [sourceOf(['diagnosis']), '^packages/wire/src/client/znode-path\\.'], dependencyTypesNot: ['type-only'] },
+      from: { path: sourceOf(['typescript', 'http2', 'local-cluster']), pathNot: testSupport },
+      to: { path: 'node_modules/', pathNot: 'node_modules/@grpc/grpc-js/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'test-kit-only-in-tests',
       comment: 'Product code must not import the test kit.',
       severity: 'error',
-      from: { path: '^(packages|services)/', pathNot: [notTests, '[.]testkit[.]ts$', '/testing/', sourceOf(['test-kit'])] },
+      from: { path: '^(packages|services)/', pathNot: [...testSupport, sourceOf(['test-kit'])] },
       to: { path: sourceOf(['test-kit']) },
-    },
-    {
-      name: 'recipes-imports',
-      comment: "Recipes may use only the client's public API and the lock rules.",
-      severity: 'error',
-      from: { path: sourceOf(['recipes']), pathNot: notTests },
-      to: { path: [sourceOf(everyPackage.filter((name) => !['recipes', 'client', 'lock-rules'].includes(name))), 'node_modules/'] },
-    },
-    {
-      name: 'backup-imports',
-      comment: 'Backups are read and written without a cluster, so this package may import only tree and wire.',
-      severity: 'error',
-      from: { path: sourceOf(['backup']), pathNot: notTests },
-      to: { path: [sourceOf(everyPackage.filter((name) => !['backup', 'tree', 'wire'].includes(name))), 'node_modules/'] },
     },
     {
       name: 'packages-import-no-service',

@@ -1,5 +1,5 @@
 // @ts-check
-/** ESLint rule: no call of a function that can abort the process. See packages/client/DESIGN.md, "Fast API calls". */
+/** ESLint rule: no call of a function that can abort the process. See packages/typescript/DESIGN.md, "Fast API calls". */
 import ts from 'typescript';
 
 /** The functions that Node.js implements with a V8 fast API call that allocates and returns a value, with what to use instead. */

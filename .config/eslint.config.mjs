@@ -81,9 +81,27 @@ export default tseslint.config(
   },
   {
     // The packages of the client library, which runs in a process whose V8 flags Grove does not set.
-    files: ['packages/{client,recipes,lock-rules,local-cluster,http2,wire}/src/**/*.ts'],
-    ignores: ['**/*.test.ts', '**/testing/**'],
+    files: ['packages/{typescript,access-policy,local-cluster,http2,platform,wire}/src/**/*.ts', 'packages/recipes/src/lock-rules/*.ts'],
+    ignores: ['**/*.test.ts', '**/testing/**', '**/gssapi/**'],
     rules: { 'grove/fast-api': 'error' },
+  },
+  {
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { patterns: [{ regex: '^[./]+(packages/|services/)?[\\w-]+/src(/|$)', message: 'Import the package by its name.' }] },
+      ],
+    },
+  },
+  {
+    files: ['{packages,services}/**'],
+    ignores: ['**/*.test.ts', '**/*.testkit.ts', '**/testing/**'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        { patterns: [{ regex: '^@grove/[^/]+/(internal|testing)/', message: "Add the module to its package's exports." }] },
+      ],
+    },
   },
   {
     // This package awaits only its connection, so the simulator controls the order of events by the order of its responses.

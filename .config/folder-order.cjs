@@ -34,14 +34,17 @@ exports.layouts = [
       'replica',
     ],
     // The context creates the components, so they can import only its type. Any other import of it would be a cycle.
-    shared: ['context', 'ports', 'api', 'backup-feed-api', 'options', 'defaults', 'round-robin-queue'],
+    shared: ['context', 'ports', 'api', 'backup-feed-api', 'options', 'defaults', 'remedies', 'round-robin-queue'],
   },
   {
     source: 'services/replica',
     order: [
+      'telemetry',
       'configuration',
       'process',
+      'tls',
       'connections',
+      'health',
       'access',
       'disk',
       'peers',

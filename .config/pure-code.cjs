@@ -1,28 +1,12 @@
 // @ts-check
 /** The pure packages: deterministic code without I/O, which the simulator runs. ESLint and dependency-cruiser both read this list. */
-exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'subtree', 'wire', 'zookeeper-wire'];
-
-/**
- * The packages that each pure package may import.
- * @type {Record<string, string[]>}
- */
-exports.allowedImports = {
-  raft: [],
-  wire: [],
-  'zookeeper-wire': ['wire'],
-  tree: ['wire', 'lock-rules'],
-  storage: ['wire', 'raft'],
-  engine: ['wire', 'raft', 'tree', 'storage'],
-  'lock-rules': [],
-  subtree: ['wire'],
-  'recipe-service': ['wire', 'engine', 'lock-rules'],
-};
+exports.purePackages = ['raft', 'tree', 'engine', 'access-policy', 'recipes', 'storage', 'subtree', 'wire', 'zookeeper-wire'];
 
 /** Libraries without I/O that pure packages may use. */
-exports.pureLibraries = ['protobufjs', '@exodus/bytes', '@noble/hashes'];
+exports.pureLibraries = ['protobufjs', '@noble/hashes'];
 
 /** The part of the client that does no I/O. The rest of the client package implements the interfaces that this part depends on. */
-exports.pureClientFiles = 'packages/client/src/session/**/*.ts';
+exports.pureClientFiles = 'packages/typescript/src/session/**/*.ts';
 
 /** Globals that pure code must not use, with the lint message for each. */
 exports.impureGlobals = {

@@ -45,17 +45,17 @@ exports.areas = [
   { name: 'storage', paths: /packages\/storage\/|services\/replica\/src\/disk\//, tests: [...storage, 'simulation/simulation'] },
   {
     name: 'the wire format',
-    paths: /packages\/(wire|http2)\//,
+    paths: /packages\/(wire|http2|platform(?!\/src\/gssapi)|access-policy)\//,
     tests: [...replication, ...clients, 'integration/server/', 'integration/slow-lookups', 'compat/'],
   },
   {
     name: "ZooKeeper's protocol",
-    paths: /packages\/(zookeeper-wire|gssapi)\/|services\/replica\/src\/(zookeeper|kerberos)/,
+    paths: /packages\/(zookeeper-wire|platform)\/|services\/replica\/src\/(zookeeper|kerberos)/,
     tests: [...server, disturbances, 'integration/zookeeper/', 'integration/migration/', 'clients/zookeeper/', 'differential/'],
   },
   {
     name: 'backups',
-    paths: /packages\/(continuous-)?backup\/|services\/replica\/src\/(backup|recovery)|services\/cli\/src\/commands\/backup\//,
+    paths: /packages\/backup\/|services\/replica\/src\/(backup|recovery)|services\/cli\/src\/commands\/backup\//,
     tests: backups,
   },
   {
@@ -66,7 +66,7 @@ exports.areas = [
   { name: 'migration', paths: /packages\/migration\/|services\/cli\/src\/(commands\/(migrate|copy)\/|zookeeper\/)/, tests: migration },
   {
     name: 'metrics and findings',
-    paths: /packages\/(telemetry|diagnosis)\/|services\/replica\/src\/diagnostics\//,
+    paths: /packages\/diagnosis\/|services\/replica\/src\/(diagnostics|telemetry)\//,
     tests: [...server, 'integration/server/metrics', 'integration/server/request-metrics', 'integration/cli/diagnosis', 'deploy/alerts'],
   },
   {
@@ -100,7 +100,7 @@ exports.areas = [
   { name: 'the CLI', paths: /services\/cli\/src\//, tests: cli },
   {
     name: 'locks and recipes',
-    paths: /packages\/(recipes|recipe-service|lock-rules)\/|services\/replica\/src\/recipes\//,
+    paths: /packages\/(recipes|typescript\/src\/recipes)\/|services\/replica\/src\/recipes\//,
     tests: [
       ...clients,
       'clients/examples/',
@@ -113,7 +113,7 @@ exports.areas = [
   },
   {
     name: 'the TypeScript client',
-    paths: /packages\/client\//,
+    paths: /packages\/typescript\//,
     tests: [
       ...failover,
       'smoke/',

@@ -72,7 +72,7 @@ const checks = [
   {
     name: 'reference pages are current',
     inputs:
-      /^(docs\/reference|deploy\/prometheus|[.]config\/scripts\/reference|services|packages\/(client|recipes|local-cluster|lock-rules|telemetry|wire))\/(?!.*[.]test[.]ts$)/,
+      /^(docs\/reference|deploy\/prometheus|[.]config\/scripts\/reference|services|packages\/(typescript|access-policy|local-cluster|wire))\/(?!.*[.]test[.]ts$)/,
     command: node('.config/scripts/reference/main.mjs', '--check'),
   },
   {

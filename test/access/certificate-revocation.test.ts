@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { connect, watchStream, type TlsOptions } from '@grove/client';
+import { connect, watchStream, type TlsOptions } from '@grove/typescript';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, type CommandResult } from '../cluster/grove-command';
 import { recover } from '../cluster/recover-command';

@@ -1,8 +1,8 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { connect, createPolicy } from '@grove/client';
-import { rightNames } from '@grove/wire';
+import { connect, createPolicy } from '@grove/typescript';
+import { rightNames } from '@grove/access-policy';
 import { repositoryRoot } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { pause, until } from '../cluster/until';

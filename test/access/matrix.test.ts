@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/client';
+import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/typescript';
 import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';

@@ -1,4 +1,4 @@
-import { rightNames, type AccessRule } from '@grove/wire';
+import { rightNames, type AccessRule } from '@grove/access-policy';
 import type { OperationName, UnaryOperationName } from './protocol-clients';
 
 /** The expected result of each operation under each access rule. Derived from docs/operations/access-control.md, not from the code. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove } from '../cluster/grove-command';
 import { superuser } from '../cluster/superuser';

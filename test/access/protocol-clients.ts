@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
-import { GroveError, connect, errorName, openAcl } from '@grove/client';
+import { GroveError, connect, errorName, openAcl } from '@grove/typescript';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { CallError, UnaryClient } from '../cluster/unary-client';
 

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, createPolicy } from '@grove/client';
+import { connect, createPolicy } from '@grove/typescript';
 import { ErrorCode } from '@grove/wire';
 import { withCluster } from '../cluster/with-cluster';
 

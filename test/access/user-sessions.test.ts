@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, createPolicy, newUser, watchStream, type Auth, type GroveClient } from '@grove/client';
+import { connect, createPolicy, newUser, watchStream, type Auth, type GroveClient } from '@grove/typescript';
 import { BackgroundGrove } from '../cluster/background-grove';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, groveAtTerminal, type CommandResult } from '../cluster/grove-command';

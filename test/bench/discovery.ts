@@ -1,4 +1,4 @@
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { until } from '../cluster/until';
 import { withClusters } from './clusters';
 import { cpuOf } from './measure';

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import { Right, connect, digestIdentity, type GroveClient } from '@grove/client';
+import { Right, connect, digestIdentity, type GroveClient } from '@grove/typescript';
 import { pause } from '../cluster/until';
 import { withBackgroundLoad } from './background-load';
 import { BACKGROUND_LOAD } from './client-impact';

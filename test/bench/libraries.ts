@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { pythonWith } from '../clients/python-environment';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';

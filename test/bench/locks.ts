@@ -1,4 +1,4 @@
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { withClusters } from './clusters';
 import { Figures, type Suite } from './suite';
 

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { describeInBrowser, startHeadlessShell } from './chromium';

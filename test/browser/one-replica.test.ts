@@ -1,4 +1,4 @@
-import { connect, status } from '@grove/client';
+import { connect, status } from '@grove/typescript';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { startMisaddressed } from '../cluster/misaddressed-cluster';
 import { superuser } from '../cluster/superuser';

@@ -1,4 +1,4 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { UnaryClient } from '../cluster/unary-client';

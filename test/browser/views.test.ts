@@ -1,4 +1,4 @@
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { UnaryClient } from '../cluster/unary-client';

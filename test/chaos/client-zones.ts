@@ -1,4 +1,4 @@
-import { nodeClock, type ClientClock } from '@grove/client';
+import { nodeClock, type ClientClock } from '@grove/typescript';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { Holds } from './holds';
 import { LinkProxies } from './link-proxies';

@@ -1,7 +1,7 @@
-import { newUser, terminateSession } from '@grove/client';
-import { openChannel } from '@grove/client/grpc-channel';
+import { newUser, terminateSession } from '@grove/typescript';
+import { openChannel } from '@grove/typescript/grpc-channel';
 import { unaryCall } from '../cluster/unary-call';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';

@@ -1,4 +1,4 @@
-import { watchStream, type WatchEvent, type WatchStream } from '@grove/client';
+import { watchStream, type WatchEvent, type WatchStream } from '@grove/typescript';
 import { pause } from '../cluster/until';
 import { textOf } from './checker/text';
 import type { Recorder } from './recorder';

@@ -9,7 +9,7 @@ import {
   type ClientTransport,
   type SessionOptions,
   type SessionWatchEvent,
-} from '@grove/client';
+} from '@grove/typescript';
 import { encodeOperation } from '@grove/wire';
 import { isWrite, type Operation, type OperationOf, type Outcome } from './checker/history';
 import { asBytes, asText, textOf } from './checker/text';

@@ -1,4 +1,4 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { Bandwidth } from '../cluster/bandwidth';
 import { FaultProxy } from '../cluster/fault-proxy';
 import { LockHolder } from '../cluster/lock-holder';

@@ -1,6 +1,6 @@
 import { Metadata, type Client } from '@grpc/grpc-js';
-import { ErrorCode, GroveError } from '@grove/client';
-import { asBuffer, identity, openChannel, toGroveError } from '@grove/client/grpc-channel';
+import { ErrorCode, GroveError } from '@grove/typescript';
+import { asBuffer, identity, openChannel, toGroveError } from '@grove/typescript/grpc-channel';
 import {
   REQUEST_ID_FORGOTTEN,
   decodeUnaryResponse,

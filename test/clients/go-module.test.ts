@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { repositoryRoot } from '../cluster/repository';
 import { withCluster } from '../cluster/with-cluster';
 import { parseExamples, type Example } from '../docs/examples';

@@ -1,6 +1,6 @@
 /** Tests the Java client's writes that arrive late: after their request ID is evicted (P8), or after their lock has ended (P12). */
 import { join } from 'node:path';
-import { connect, writeOnce, type GroveClient } from '@grove/client';
+import { connect, writeOnce, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { REPLICA_MODULES } from '../cluster/replica-program';
 import { repositoryRoot } from '../cluster/repository';

@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { hostname, tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { registerProcess, unregisterProcess } from '../cluster/reaper';
 import { repositoryRoot } from '../cluster/repository';
 import { FatalProbeError, pause, until } from '../cluster/until';

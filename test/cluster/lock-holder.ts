@@ -1,5 +1,5 @@
-import type { GroveClient } from '@grove/client';
-import { connectRecipes, type Hold, type Recipes } from '@grove/recipes';
+import type { GroveClient } from '@grove/typescript';
+import { connectRecipes, type Hold, type Recipes } from '@grove/typescript/recipes';
 
 /** A client with default settings that starts at a given replica, holds a lock, and reports what it has lost since. */
 export class LockHolder {

@@ -1,4 +1,4 @@
-import { connect, GroveError, type GroveClient } from '@grove/client';
+import { connect, GroveError, type GroveClient } from '@grove/typescript';
 import { LockHolder } from './lock-holder';
 import type { ProbeResult, Sample } from './stalls';
 import { pause, until } from './until';

@@ -1,4 +1,4 @@
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 
 /**
  * The superuser for clusters with an access policy. The object holds the replica flag that configures the superuser, and the credential

@@ -1,6 +1,6 @@
 import type { Client } from '@grpc/grpc-js';
-import { callUnary } from '@grove/client/stub-calls';
-import { encodedStub } from '@grove/client/stubs';
+import { callUnary } from '@grove/typescript/stub-calls';
+import { encodedStub } from '@grove/typescript/stubs';
 import type { MethodName } from '@grove/wire';
 
 /** Makes one unary call with an encoded request, and leaves the channel open. `path` is `/SERVICE/METHOD`. */

@@ -1,5 +1,5 @@
-import { connect, type Auth } from '@grove/client';
-import { POLICY_PATH } from '@grove/wire';
+import { connect, type Auth } from '@grove/typescript';
+import { POLICY_PATH } from '@grove/access-policy';
 
 /** Deletes the access policy and all znodes outside `/zookeeper`, so that the next test can use the same cluster and the same paths. */
 export async function emptyTree(endpoints: readonly string[], ...auth: readonly Auth[]): Promise<void> {

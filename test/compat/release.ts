@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as ClientPackage from '@grove/client';
-import type * as RecipesPackage from '@grove/recipes';
+import type * as ClientPackage from '@grove/typescript';
+import type * as RecipesPackage from '@grove/typescript/recipes';
 import { repositoryRoot } from '../cluster/repository';
 import { unpack, writeDirectory } from './pack';
 
@@ -41,7 +41,7 @@ export type Library = typeof ClientPackage & typeof RecipesPackage;
 export const ReleasedFile = {
   /** The bundle of packages/tree and packages/wire. */
   stateMachine: 'state-machine.js',
-  /** The bundle of packages/client and packages/recipes. */
+  /** The bundle of packages/typescript and packages/typescript/src/recipes. */
   client: 'client.js',
   /** The `run` function of the `grove` CLI. */
   command: 'command.js',

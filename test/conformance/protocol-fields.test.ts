@@ -2,7 +2,7 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import * as wire from '@grove/wire';
 import { Enum, Root, Type } from 'protobufjs';
-import { stubOf } from '@grove/client/stubs';
+import { stubOf } from '@grove/typescript/stubs';
 import rules from '../../packages/wire/generator/rules.cjs';
 import { routes } from '@grove/replica/internal/grpc/unary-method';
 

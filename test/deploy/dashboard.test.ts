@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
-import { createMetrics } from '@grove/telemetry';
+import { connect } from '@grove/typescript';
+import { createMetrics } from '@grove/replica/telemetry';
 import { WriteLoad } from '../cluster/acknowledged-writes';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { UnaryClient } from '../cluster/unary-client';

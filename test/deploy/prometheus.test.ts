@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
-import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
+import { createMetrics, declareCertificateExpiry } from '@grove/replica/telemetry';
 import { hasHelm, ofKind, renderChart } from './chart';
 
 const directory = join(repositoryRoot, 'deploy', 'prometheus');

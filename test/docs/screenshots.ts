@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster, type LocalCluster } from '@grove/local-cluster';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { Page } from 'playwright-core';
 import { startBrowser } from '../browser/chromium';
 import { hideLoadWarnings } from '../browser/machine-load';

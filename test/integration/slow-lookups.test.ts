@@ -5,7 +5,7 @@ import type * as nodeDns from 'node:dns';
 import { connect as connectTcp, createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { connect, listMembers, watchStream, writeOnce } from '@grove/client';
+import { connect, listMembers, watchStream, writeOnce } from '@grove/typescript';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { until } from '../cluster/until';

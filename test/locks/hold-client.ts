@@ -1,5 +1,5 @@
 import { encodeUtf8 } from '@grove/wire';
-import type { HoldResponse } from '@grove/recipe-service';
+import type { HoldResponse } from '@grove/recipes';
 import type { Claim, ExclusionMonitor } from './exclusion-monitor';
 import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, type LockEnvironment } from './lock-environment';
 

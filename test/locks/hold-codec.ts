@@ -1,4 +1,4 @@
-import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
+import type { HoldRequest, HoldResponse } from '@grove/recipes';
 import { decodeMessage, encodeMessage } from '@grove/wire';
 
 export function encodeHoldRequest({ credentials, session, zxidBeforeFirstAttempt, ...fields }: HoldRequest): Uint8Array {

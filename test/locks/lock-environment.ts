@@ -1,6 +1,6 @@
-import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
-import type { Recipes } from '@grove/recipes';
-import type { AccessUser } from '@grove/wire';
+import type { HoldRequest, HoldResponse } from '@grove/recipes';
+import type { Recipes } from '@grove/typescript/recipes';
+import type { AccessUser } from '@grove/access-policy';
 
 export const LOCK_PATH = '/locks/shared';
 export const LOCK_TIMEOUT_MS = 2_000;

@@ -1,6 +1,6 @@
-import { GroveError, createPolicy } from '@grove/client';
-import { HoldLostError, type Recipes } from '@grove/recipes';
-import { POLICY_PATH, encodePolicy, rightNames, type AccessPolicy } from '@grove/wire';
+import { GroveError, createPolicy } from '@grove/typescript';
+import { HoldLostError, type Recipes } from '@grove/typescript/recipes';
+import { POLICY_PATH, encodePolicy, rightNames, type AccessPolicy } from '@grove/access-policy';
 import { ExclusionMonitor } from './exclusion-monitor';
 import { HoldClient } from './hold-client';
 import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, type LockEnvironment } from './lock-environment';

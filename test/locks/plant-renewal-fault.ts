@@ -1,6 +1,6 @@
-import type { RecipeServiceDeps } from '@grove/recipe-service/internal/deps';
-import { HoldCall } from '@grove/recipe-service/internal/hold-call';
-import type { Task } from '@grove/recipe-service/internal/task';
+import type { RecipeServiceDeps } from '@grove/recipes/internal/deps';
+import { HoldCall } from '@grove/recipes/internal/hold-call';
+import type { Task } from '@grove/recipes/internal/task';
 
 interface HoldCallSteps {
   readonly deps: RecipeServiceDeps;

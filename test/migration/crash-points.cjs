@@ -7,7 +7,7 @@ const files = require('node:fs/promises');
 const { basename } = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 require('../../.config/register.cjs');
-const { StateImporter } = require('@grove/client/state-importer');
+const { StateImporter } = require('@grove/typescript/state-importer');
 const commands = require('@grove/migration/internal/migrate/run/operator-command');
 
 // The modules in a bundle cannot be replaced, so the command runs from its sources.

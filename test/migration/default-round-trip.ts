@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { superuser } from '../cluster/superuser';
 import { until } from '../cluster/until';

@@ -7,14 +7,19 @@ const root = join(__dirname, '..', '..');
 
 const importFaults: readonly (readonly [fault: string, rule: string, from: string, text: string])[] = [
   ['a pure package that reads files', 'pure-imports-no-node', 'packages/raft/src/vote.ts', "import 'node:fs';"],
-  ['a pure package with a socket', 'pure-imports-only-computation', 'packages/engine/src/peer.ts', "import '@grpc/grpc-js';"],
-  ['a client session that reads files', 'pure-imports-no-node', 'packages/client/src/session/file.ts', "import 'node:fs';"],
-  ['the log store that knows the tree', 'imports-of-storage', 'packages/storage/src/log.ts', "import '../../tree/src/faultless';"],
-  ['consensus that knows the wire format', 'imports-of-raft', 'packages/raft/src/log.ts', "import '../../wire/src/faultless';"],
+  ['a pure package with a socket', 'pure-imports-only-computation', 'packages/engine/src/peer.ts', "import 'library';"],
+  ['a client session that reads files', 'pure-imports-no-node', 'packages/typescript/src/session/file.ts', "import 'node:fs';"],
+  [
+    'the log store that knows the tree',
+    'imports-of-packages/storage/',
+    'packages/storage/src/log.ts',
+    "import '../../tree/src/faultless';",
+  ],
+  ['consensus that knows the wire format', 'imports-of-packages/raft/', 'packages/raft/src/log.ts', "import '../../wire/src/faultless';"],
   [
     'a package that imports a service',
     'packages-import-no-service',
-    'packages/client/src/up.ts',
+    'packages/typescript/src/up.ts',
     "import '../../../services/replica/src/faultless';",
   ],
   ['a product that imports a test', 'no-test-in-product', 'services/replica/src/under-test.ts', "import './faultless.test';"],
@@ -26,11 +31,16 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
   ],
   [
     'a client that knows the inside of a replica',
-    'client-imports',
+    'imports-of-services/cli/',
     'services/cli/src/inside.ts',
     "import '../../../packages/engine/src/faultless';",
   ],
-  ['a command with the state machine', 'tree-in-the-command', 'services/cli/src/tree.ts', "import '../../../packages/tree/src/faultless';"],
+  [
+    'a command with the state machine',
+    'imports-of-services/cli/',
+    'services/cli/src/tree.ts',
+    "import '../../../packages/tree/src/faultless';",
+  ],
   [
     'a folder that imports one above it',
     'order-of-packages/engine/log',
@@ -75,10 +85,25 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     'packages/engine/src/connections/upwards.ts',
     "import '../faultless';",
   ],
-  ['metrics that know a part', 'telemetry-imports', 'packages/telemetry/src/part.ts', "import '../../raft/src/faultless';"],
-  ['a supervisor that needs a library', 'local-imports', 'packages/local-cluster/src/library.ts', "import '@grpc/grpc-js';"],
-  ['a console with the inside of a replica', 'console-imports', 'packages/console/src/reader.ts', "import '../../engine/src/faultless';"],
-  ['a page with the inside of a replica', 'page-imports', 'packages/console/page/inside.ts', "import '../../engine/src/faultless';"],
+  [
+    'lock rules that know the recipe service',
+    'imports-of-packages/recipes/src/lock-rules/',
+    'packages/recipes/src/lock-rules/up.ts',
+    "import '../faultless';",
+  ],
+  ['a supervisor that needs a library', 'no-library', 'packages/local-cluster/src/library.ts', "import 'library';"],
+  [
+    'a console with the inside of a replica',
+    'imports-of-packages/console/src/',
+    'packages/console/src/reader.ts',
+    "import '../../engine/src/faultless';",
+  ],
+  [
+    'a page with the inside of a replica',
+    'imports-of-packages/console/page/',
+    'packages/console/page/inside.ts',
+    "import '../../engine/src/faultless';",
+  ],
   [
     'two files that import each other',
     'no-cycles',
@@ -105,6 +130,8 @@ const faultless: Readonly<Record<string, string>> = {
   'packages/tree/src/snapshot/faultless.ts': 'export const a = 1;',
   'services/replica/src/version.ts': 'export const a = 1;',
   'services/replica/src/grpc/faultless.ts': "import '../version';",
+  'packages/recipes/src/faultless.ts': 'export const a = 1;',
+  'node_modules/library/index.js': '',
   'packages/history/src/faultless.ts': 'export type A = 1;',
   'services/replica/src/feature-hooks.ts': 'export const a = 1;',
   'services/replica/src/features.ts': "import './zookeeper/faultless';",
@@ -127,17 +154,7 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
       mkdirSync(dirname(join(directory, path)), { recursive: true });
       writeFileSync(join(directory, path), `${text}\n`);
     }
-    // Create a stub of the library in node_modules, so that imports of it can be resolved.
-    mkdirSync(join(directory, 'node_modules/@grpc/grpc-js'), { recursive: true });
-    writeFileSync(
-      join(directory, 'node_modules/@grpc/grpc-js/package.json'),
-      '{ "name": "@grpc/grpc-js", "version": "1.0.0", "main": "index.js" }',
-    );
-    writeFileSync(join(directory, 'node_modules/@grpc/grpc-js/index.js'), '');
-    writeFileSync(
-      join(directory, 'package.json'),
-      '{ "name": "planted", "version": "1.0.0", "dependencies": { "@grpc/grpc-js": "1.0.0" } }',
-    );
+    writeFileSync(join(directory, 'package.json'), '{ "dependencies": { "library": "1.0.0" } }');
     const { stdout } = spawnSync(
       process.execPath,
       [
@@ -178,7 +195,7 @@ const lintFaults: readonly (readonly [fault: string, rule: string, path: string,
   [
     'a clock in the client session',
     'no-restricted-globals',
-    'packages/client/src/session/planted.ts',
+    'packages/typescript/src/session/planted.ts',
     'export const now = (): number => performance.now();',
   ],
   ['chance', 'no-restricted-properties', 'packages/tree/src/planted.ts', 'export const r = (): number => Math.random();'],
@@ -195,6 +212,13 @@ const lintFaults: readonly (readonly [fault: string, rule: string, path: string,
     '@typescript-eslint/no-non-null-assertion',
     'services/replica/src/planted.ts',
     'export const f = (s: string | null): string => s!;',
+  ],
+  ['a path into another package', 'no-restricted-imports', 'packages/engine/src/planted.ts', "import '../../tree/src/tree';"],
+  [
+    'an import for tests',
+    '@typescript-eslint/no-restricted-imports',
+    'packages/engine/src/planted.ts',
+    "import '@grove/tree/internal/tree';",
   ],
   ['a name that says nothing', 'grove/file-name', 'packages/raft/src/log-utils.ts', 'export const a = 1;'],
   ['a name in another style', 'grove/file-name', 'packages/raft/src/readIndex.ts', 'export const a = 1;'],
@@ -253,7 +277,10 @@ it("the client library's lint rule reports exactly the calls that can abort the 
     new (require('eslint').ESLint)({ overrideConfigFile: '.config/eslint.config.mjs', ruleFilter: ({ ruleId }) => ruleId === 'grove/fast-api' })
       .lintText(${JSON.stringify(lines.join(';\n'))}, { filePath: 'packages/http2/src/latin1.ts' })
       .then(([{ messages }]) => console.log(JSON.stringify(messages.map(({ line }) => line))));`;
-  const env = { ...process.env, GROVE_LINT_TSCONFIG: 'packages/http2/tsconfig.json', TSESTREE_SINGLE_RUN: 'false' };
+  const project = join(root, '.grove', 'tsconfig.fast-api.json');
+  mkdirSync(dirname(project), { recursive: true });
+  writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include: ['../packages/http2/src/latin1.ts'] }));
+  const env = { ...process.env, GROVE_LINT_TSCONFIG: project, TSESTREE_SINGLE_RUN: 'false' };
   const reported = JSON.parse(execFileSync(process.execPath, ['-e', script], { cwd: root, env, encoding: 'utf8' })) as number[];
   expect(reported.map((line) => lines[line - 1])).toEqual(unsafe);
 });

@@ -11,7 +11,7 @@ import type { CertificateFiles } from '../cluster/test-certificates';
 const { TestSigner } = require('@grove/replica/testing/signer.testkit') as {
   TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
 };
-const { FakeS3 } = require('@grove/continuous-backup/internal/storage/fake-s3.testkit') as {
+const { FakeS3 } = require('@grove/backup/internal/continuous/storage/fake-s3.testkit') as {
   FakeS3: { start(): Promise<{ readonly endpoint: string; accessKey: string; close(): void }> };
 };
 /* eslint-enable @typescript-eslint/no-require-imports */

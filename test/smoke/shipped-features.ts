@@ -37,7 +37,7 @@ function writeAgeIdentity(file: string): string {
   const script = `import * as age from 'age-encryption';
     const identity = await age.generateIdentity();
     console.log(identity, await age.identityToRecipient(identity));`;
-  const options = { cwd: join(repositoryRoot, 'packages', 'continuous-backup'), encoding: 'utf8' } as const;
+  const options = { cwd: join(repositoryRoot, 'packages', 'backup'), encoding: 'utf8' } as const;
   const output = execFileSync(process.execPath, ['--no-warnings', '--input-type=module', '--eval', script], options);
   const [identity = '', recipient = ''] = output.trim().split(' ');
   writeFileSync(file, identity);

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
-import { connectRecipes } from '@grove/recipes';
+import { connect } from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { RunningConsole } from '../browser/running-console';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, groveProcess } from '../cluster/grove-command';

@@ -2,7 +2,7 @@
  * Usage: `node bystander-process.js ENDPOINT PATH`. `Bystander` forks this process, which writes to the znode at PATH until the process is
  * killed.
  */
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { pause } from '../cluster/until';
 import type { BystanderReport } from './bystander';
 

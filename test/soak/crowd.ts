@@ -1,4 +1,4 @@
-import { defaultSessionOptions, GroveClient, GrpcTransport, nodeClock, nodeRandom, SessionCore } from '@grove/client';
+import { defaultSessionOptions, GroveClient, GrpcTransport, nodeClock, nodeRandom, SessionCore } from '@grove/typescript';
 import { until } from '../cluster/until';
 
 const OPENED_AT_ONCE = 200;

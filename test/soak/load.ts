@@ -15,7 +15,7 @@ import {
   writeOnce,
   type Acl,
   type WatchStream,
-} from '@grove/client';
+} from '@grove/typescript';
 import { pause } from '../cluster/until';
 
 export interface SoakLoadOptions {

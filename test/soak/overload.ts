@@ -2,7 +2,7 @@ import { Client, credentials, type ClientDuplexStream } from '@grpc/grpc-js';
 import { connect as dial, type Socket } from 'node:net';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { SessionRequestBuilder, encodeOperation } from '@grove/wire';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';

@@ -1,3 +1,3 @@
 /** The exports that both npm packages have. In this repository's examples, `grovekeeper` resolves to this file. */
-export * from '@grove/client';
-export * from '@grove/recipes';
+export * from '@grove/typescript';
+export * from '@grove/typescript/recipes';

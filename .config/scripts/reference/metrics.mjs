@@ -1,7 +1,7 @@
 import { code, page, table } from './markdown.mjs';
 
 export async function metricsPage(load) {
-  const { createMetrics, declareCertificateExpiry, declareHistoryUsage } = load('@grove/telemetry');
+  const { createMetrics, declareCertificateExpiry, declareHistoryUsage } = load('@grove/replica/telemetry');
   const metrics = createMetrics(() => null);
   declareCertificateExpiry(metrics.registry, () => []);
   declareHistoryUsage(metrics.registry, () => null);

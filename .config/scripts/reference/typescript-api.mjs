@@ -3,8 +3,8 @@ import { code, codeBlock, page, prose } from './markdown.mjs';
 
 /** The parts of the `grovekeeper` package, by section title. */
 const ENTRIES = {
-  Client: 'packages/client/src/index.ts',
-  Recipes: 'packages/recipes/src/index.ts',
+  Client: 'packages/typescript/src/index.ts',
+  Recipes: 'packages/typescript/src/recipes/index.ts',
   'Local clusters for tests': '.config/scripts/library/local-cluster.ts',
 };
 
@@ -63,7 +63,7 @@ export async function typescriptApiPage(load) {
   );
 }
 
-/** Turns `@throws` into `Throws:`, and so on. Leaves package names such as `@grove/client` unchanged. */
+/** Turns `@throws` into `Throws:`, and so on. Leaves package names such as `@grpc/grpc-js` unchanged. */
 function labelOfTag(tag, first, otherLetters) {
   return ['@throws', '@returns', '@param', '@default', '@example', '@see'].includes(tag) ? `${first.toUpperCase()}${otherLetters}:` : tag;
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { stubIn, type Stub } from '@grove/client/stub-calls';
-import { stubOf, type Method } from '@grove/client/stubs';
+import { stubIn, type Stub } from '@grove/typescript/stub-calls';
+import { stubOf, type Method } from '@grove/typescript/stubs';
 import { isWrite, rpcNameOf, unaryKinds, type Credential } from '@grove/wire';
 
 /** An RPC from the page. */

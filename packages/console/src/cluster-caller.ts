@@ -1,15 +1,15 @@
 import { hostname } from 'node:os';
-import { ErrorCode, GroveError, RelayError, type Auth, type TlsOptions } from '@grove/client';
-import { relay } from '@grove/client/admin-call';
-import { credentialsOf } from '@grove/client/client-options';
-import { UNAVAILABLE, isReplicaFailure, withFailover } from '@grove/client/failover';
-import { connected } from '@grove/client/grpc-channel';
-import { CONNECT_TIMEOUT_MS, probedStream } from '@grove/client/probed-stream';
-import { ReplicaPool } from '@grove/client/replica-pool';
-import { pinnedCluster } from '@grove/client/session/cluster-mismatch-error';
-import { callUnary, type Replica } from '@grove/client/stub-calls';
-import { stubOf, type Method, type RequestOf } from '@grove/client/stubs';
-import { channelCredentials } from '@grove/client/tls';
+import { ErrorCode, GroveError, RelayError, type Auth, type TlsOptions } from '@grove/typescript';
+import { relay } from '@grove/typescript/admin-call';
+import { credentialsOf } from '@grove/typescript/client-options';
+import { UNAVAILABLE, isReplicaFailure, withFailover } from '@grove/typescript/failover';
+import { connected } from '@grove/typescript/grpc-channel';
+import { CONNECT_TIMEOUT_MS, probedStream } from '@grove/typescript/probed-stream';
+import { ReplicaPool } from '@grove/typescript/replica-pool';
+import { pinnedCluster } from '@grove/typescript/session/cluster-mismatch-error';
+import { callUnary, type Replica } from '@grove/typescript/stub-calls';
+import { stubOf, type Method, type RequestOf } from '@grove/typescript/stubs';
+import { channelCredentials } from '@grove/typescript/tls';
 import { prepare, type ClusterCall, type PreparedCall } from './cluster-call';
 
 /** Response timeout for retryable calls, after which the next replica is tried. */

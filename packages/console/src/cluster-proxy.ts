@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { status as grpcStatus } from '@grpc/grpc-js';
-import { ErrorCode, GroveError } from '@grove/client';
-import { isReplicaFailure } from '@grove/client/failover';
+import { ErrorCode, GroveError } from '@grove/typescript';
+import { isReplicaFailure } from '@grove/typescript/failover';
 import { grpcStatusOf } from '@grove/wire';
 import type { ClusterCall, PreparedCall } from './cluster-call';
 import { ClusterCaller, type ClusterOptions } from './cluster-caller';

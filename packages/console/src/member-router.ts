@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, RelayError, type ClusterMember, type Membership } from '@grove/client';
-import { isReplicaFailure } from '@grove/client/failover';
+import { ErrorCode, GroveError, RelayError, type ClusterMember, type Membership } from '@grove/typescript';
+import { isReplicaFailure } from '@grove/typescript/failover';
 import { foreignAddressReason, isSameCluster, reachMember } from '@grove/diagnosis';
 import { relayedMethods, type PreparedCall } from './cluster-call';
 import type { ClusterCaller } from './cluster-caller';

@@ -7,8 +7,3 @@ export { type HeaderField, type Headers } from './header-fields';
 export { ReadScheduler } from './read-scheduler';
 export { errorCode, ProtocolError, INVALID_PREFACE } from './protocol-error';
 export { ReassemblyBudget, ReassemblyShare } from './reassembly-budget';
-export { allowsKeyUsage } from './key-usage';
-export { secretFileMistake } from './secret-file';
-export { trustAnchors } from './trust-anchors';
-export { addressDemoter, demoteAddress, dialOptions, knownAddresses, lookupProblem, refreshHost, resolveHost } from './name-cache';
-export { endLookupHelper, isolateLookups } from './system-lookup';

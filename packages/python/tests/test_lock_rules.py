@@ -8,7 +8,7 @@ import pytest
 
 from grovekeeper._recipes import lock_rules as rules
 
-FILE = Path(__file__).resolve().parents[2] / "lock-rules" / "cases.json"
+FILE = Path(__file__).resolve().parents[2] / "recipes" / "src" / "lock-rules" / "cases.json"
 if not FILE.parent.exists():
     pytest.skip("the cases exist only in Grove's repository", allow_module_level=True)
 CASES = json.loads(FILE.read_text("utf-8"))

@@ -7,10 +7,10 @@ import {
   RESPONSE_DROPPED,
   RESPONSE_WITHHELD,
   isMigrating,
-  type RevokedCertificate,
   OperationReader,
   decodeMessage,
 } from '@grove/wire';
+import { type RevokedCertificate } from '@grove/access-policy';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';

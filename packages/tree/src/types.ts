@@ -1,4 +1,5 @@
-import type { AccessPolicy, AccessUser, EntryView, Origin } from '@grove/wire';
+import type { AccessPolicy, AccessUser } from '@grove/access-policy';
+import type { EntryView, Origin } from '@grove/wire';
 
 /**
  * The types of the replicated state machine, `Tree`. It is deterministic and synchronous, and does no I/O: the same entries in the same

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import { formatAcl, parseAcl } from './input/acl-text';
 import { newCliFixture, ok, type CliFixture } from './run-grove.testkit';
 

@@ -3,9 +3,9 @@ import { lstatSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync,
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SavedState, openBackup, writeBackup } from '@grove/backup';
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { Feature } from '@grove/tree';
-import type { FakeSnapshot } from '@grove/client/testing/fake-server';
+import type { FakeSnapshot } from '@grove/typescript/testing/fake-server';
 import { TreeDriver } from '@grove/tree/testing/tree-driver';
 import { compareRestored } from './commands/backup/compare-restored';
 import { Progress } from './output/progress';

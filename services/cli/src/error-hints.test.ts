@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import type { ProbedReplica } from '@grove/diagnosis';
 import { requireSuperuser } from './commands/diagnosis/check';
 import { formatError } from './errors/cli-error';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
+import { ErrorCode, GroveError, digestIdentity } from '@grove/typescript';
 import { CliError, formatError } from './errors/cli-error';
 import { explainForCommand } from './client/command-remedies';
 import { checkIdentityArguments } from './input/identity-mistakes';

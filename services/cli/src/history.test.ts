@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { ErrorCode, type Change, type Moment, type RestoreAction, type RestoreStep } from '@grove/wire';
-import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory } from '@grove/client/testing/fake-history';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory } from '@grove/typescript/testing/fake-history';
 import { commandLine } from './output/command-line';
 import { isoTime } from './output/times';
 import { newCliFixture, type CliFixture } from './run-grove.testkit';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import { newCliFixture, type CliFixture } from './run-grove.testkit';
 
 let grove: CliFixture;

@@ -1,6 +1,6 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { endLookupHelper, isolateLookups } from '@grove/http2/system-lookup';
+import { endLookupHelper, isolateLookups } from '@grove/platform/system-lookup';
 import { run } from './program';
 import { flushUnlessStalled, onOutputError } from './output/standard-output';
 import { processTerminal } from './output/terminal';

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/client';
+import { ErrorCode } from '@grove/typescript';
 import { eventLoopTime } from '@grove/test-kit';
 import { newCliFixture, type CliFixture, type RunResult, type RunOptions } from './run-grove.testkit';
 

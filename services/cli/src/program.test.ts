@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventLoopTime } from '@grove/test-kit';
-import type { FakeServer } from '@grove/client/testing/fake-server';
+import type { FakeServer } from '@grove/typescript/testing/fake-server';
 import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 jest.useFakeTimers(eventLoopTime);

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
-import { FakeServer } from '@grove/client/testing/fake-server';
+import { connect, type GroveClient } from '@grove/typescript';
+import { FakeServer } from '@grove/typescript/testing/fake-server';
 import { run } from './program';
 import type { Terminal } from './output/terminal';
 

@@ -1,5 +1,5 @@
 import type { EngineApi, SessionStream } from '@grove/engine';
-import { activeScope, inActiveScope } from './process/fault-scope';
+import { activeScope, inActiveScope } from './connections/fault-scope';
 
 type Members = Record<string, unknown>;
 type AnyFunction = (...values: unknown[]) => unknown;

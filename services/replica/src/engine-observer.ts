@@ -1,7 +1,7 @@
 import type { EngineObserver, SlowRequest } from '@grove/engine';
-import type { Metrics } from '@grove/telemetry';
+import type { Metrics } from './telemetry';
 import { byOperationField, rpcNameOf } from '@grove/wire';
-import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestProtocol } from './process/request-counts';
+import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestProtocol } from './telemetry/request-counts';
 
 function countsByField(protocol: RequestProtocol): readonly OperationCounts[] {
   return byOperationField(({ type }) => countsOf(protocol, rpcNameOf(type)), countsOf(protocol, UNKNOWN_OPERATION));

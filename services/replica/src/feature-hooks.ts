@@ -1,13 +1,13 @@
 /** The interface between the core of a replica and its features. See DESIGN.md, "The core and the features". */
 import type { Clock, EngineApi, EngineOptions, EnginePorts } from '@grove/engine';
-import type { Logger, Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from './telemetry';
 import type { Configuration, PeerResolver } from './configuration/configuration';
 import type { Stores } from './disk/stores';
 import type { ClientServer } from './grpc/client-server';
 import type { Availability } from './peers/availability';
 import type { PeerServer } from './peers/peer-server';
-import type { CertificateManager } from './process/certificates';
-import type { Reply } from './process/http-listener';
+import type { CertificateManager } from './tls/certificates';
+import type { Reply } from './connections/http-listener';
 import type { Scale } from './shutdown/quorum-guard';
 
 /** What the core shares with its own components, and gives to a feature when it is created. */

@@ -1,6 +1,14 @@
 /** The worker thread that calls the Kerberos library. See `kerberos-thread.ts`. */
 import { parentPort } from 'node:worker_threads';
-import { GssError, accept, defaultRealm, keytabEntries, unwrapWith, type AcceptorCredential, type GssFailure } from '@grove/gssapi';
+import {
+  GssError,
+  accept,
+  defaultRealm,
+  keytabEntries,
+  unwrapWith,
+  type AcceptorCredential,
+  type GssFailure,
+} from '@grove/platform/gssapi';
 
 /** Each task receives the request's token and its own input. */
 const tasks = {

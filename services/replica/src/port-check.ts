@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
-import { listenOn } from './process/listen-on';
+import { listenOn } from './connections/listen-on';
 
 /**
  * Rejects if a port that the replica binds at startup is unavailable. A new replica calls this before it stores anything, because it would

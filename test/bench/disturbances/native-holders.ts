@@ -1,5 +1,5 @@
-import { GroveError, type GroveClient } from '@grove/client';
-import { connectRecipes, type Hold, type Recipes } from '@grove/recipes';
+import { GroveError, type GroveClient } from '@grove/typescript';
+import { connectRecipes, type Hold, type Recipes } from '@grove/typescript/recipes';
 import { pause, until } from '../../cluster/until';
 import { RECOVERY_MS, WRITE_INTERVAL_MS, type Holders, type HoldersPlan, type Outcome } from './holders';
 

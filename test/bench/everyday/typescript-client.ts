@@ -1,6 +1,6 @@
 /** The everyday suite's program for Grove's TypeScript client. See paced-load.ts. */
 import { createInterface } from 'node:readline';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 
 const DATA = new Uint8Array(100);
 const sessions: Recipes[] = [];

@@ -1,9 +1,9 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
 
 const SESSION_TIMEOUT_MS = 30_000;
 
-/** Opens a session with the client library (packages/client) and uses it as an application would, with one promise per request. */
+/** Opens a session with the client library (packages/typescript) and uses it as an application would, with one promise per request. */
 export const connectGroveClient: Connect = async (endpoint, znodes, events) =>
   new ClientConnection(await connect({ endpoints: [endpoint], sessionTimeoutMs: SESSION_TIMEOUT_MS }), znodes, events);
 

@@ -1,7 +1,7 @@
-import { defaultSessionOptions } from '@grove/client';
-import { ConnectionAttempt } from '@grove/client/internal/session/connection-attempt';
-import { EndpointRotation } from '@grove/client/internal/session/endpoint-rotation';
-import { livenessLimits } from '@grove/client/internal/session/liveness-limits';
+import { defaultSessionOptions } from '@grove/typescript';
+import { ConnectionAttempt } from '@grove/typescript/internal/session/connection-attempt';
+import { EndpointRotation } from '@grove/typescript/internal/session/endpoint-rotation';
+import { livenessLimits } from '@grove/typescript/internal/session/liveness-limits';
 import {
   ErrorCode,
   SessionRequestBuilder,

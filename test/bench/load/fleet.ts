@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { znodePaths } from '../workloads';
 import { FleetSession, TICK_MS } from './fleet-session';
 import type { FleetJob, FleetStep, GeneratorCommand, JobReport } from './job';

@@ -35,7 +35,7 @@ const ITEM_EVENT = tag(3, BYTES);
 const ITEM_ENDED = tag(6, BYTES);
 const CODE_TAG = tag(3, VARINT);
 
-/** HTTP/2 receive window. It has the same size as in packages/client. */
+/** HTTP/2 receive window. It has the same size as in packages/typescript. */
 const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
-import { connect, createPolicy, newUser } from '@grove/client';
-import { rightNames, type AccessRule } from '@grove/wire';
+import { connect, createPolicy, newUser } from '@grove/typescript';
+import { rightNames, type AccessRule } from '@grove/access-policy';
 import { superuser } from '../../cluster/superuser';
 import { SIZES, znodePaths } from '../workloads';
 import { grove } from './grove';

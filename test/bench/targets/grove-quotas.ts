@@ -1,4 +1,4 @@
-import { connect, digestIdentity } from '@grove/client';
+import { connect, digestIdentity } from '@grove/typescript';
 import { Right } from '@grove/wire';
 import { superuser } from '../../cluster/superuser';
 import { SIZES, ZNODES, znodePaths } from '../workloads';

@@ -1,4 +1,4 @@
-import { digestIdentity, type Acl } from '@grove/client';
+import { digestIdentity, type Acl } from '@grove/typescript';
 import { button, caseTimeoutMs, markup, type TreeFixture } from './tree-fixture';
 
 const anyone = (rights: number): Acl => ({ rights, identity: { scheme: 'world', id: 'anyone' } });

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { digestIdentity, type Acl } from '@grove/client';
+import { digestIdentity, type Acl } from '@grove/typescript';
 import { unzipSync, zipSync } from 'fflate';
 import { button, caseTimeoutMs, dataOf, markup, type TreeFixture } from './tree-fixture';
 

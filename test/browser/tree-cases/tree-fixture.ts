@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import type { Browser, Locator, Page } from 'playwright-core';
 import type { UnaryClient } from '../../cluster/unary-client';
 

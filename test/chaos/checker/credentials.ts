@@ -1,4 +1,4 @@
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import type { OperationOf } from './history';
 
 /** This file models digest authentication for the credentials in recorded histories. */

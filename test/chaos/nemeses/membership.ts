@@ -1,4 +1,4 @@
-import { GroveError, changeMembers, listMembers } from '@grove/client';
+import { GroveError, changeMembers, listMembers } from '@grove/typescript';
 import type { MembershipChange } from '@grove/wire';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';

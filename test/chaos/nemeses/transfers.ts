@@ -1,4 +1,4 @@
-import { GroveError, transferLeadership } from '@grove/client';
+import { GroveError, transferLeadership } from '@grove/typescript';
 import { superuser } from '../../cluster/superuser';
 import { pause } from '../../cluster/until';
 import { repeat, type Nemesis } from '../nemesis';

@@ -1,5 +1,5 @@
 import { randomBytes, scryptSync } from 'node:crypto';
-import { changePolicy, connect, createPolicy, transferLeadership, type AccessUser, type GroveClient } from '@grove/client';
+import { changePolicy, connect, createPolicy, transferLeadership, type AccessUser, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { FatalProbeError, pause, until } from '../../cluster/until';

@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import { until } from '../../cluster/until';
 import type { Needs } from './capabilities';
 import type { ClientNetwork } from './client-network';

@@ -1,4 +1,4 @@
-import { connect, createPolicy, newUser, type GroveClient } from '@grove/client';
+import { connect, createPolicy, newUser, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 

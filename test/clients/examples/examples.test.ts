@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { parse } from 'yaml';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';

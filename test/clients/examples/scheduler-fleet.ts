@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { connect, type GroveClient, type SessionWatchEvent } from '@grove/client';
+import { connect, type GroveClient, type SessionWatchEvent } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { ServerProcess } from '../../cluster/server-process';
 import { until } from '../../cluster/until';

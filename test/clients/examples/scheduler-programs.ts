@@ -42,7 +42,11 @@ function compile(file: string, args: readonly string[], cwd: string): void {
 function typeScript(): Build {
   const script = join(OUTPUT, 'scheduler.cjs');
   const options = ['--bundle', '--platform=node', '--target=node26', '--packages=external', `--outfile=${script}`];
-  compile(join(repositoryRoot, 'node_modules', '.bin', 'esbuild'), ['packages/recipes/examples/scheduler.ts', ...options], repositoryRoot);
+  compile(
+    join(repositoryRoot, 'node_modules', '.bin', 'esbuild'),
+    ['packages/typescript/examples/scheduler.ts', ...options],
+    repositoryRoot,
+  );
   return { exitCodeAfterCtrlC: 0, file: process.execPath, args: [script] };
 }
 

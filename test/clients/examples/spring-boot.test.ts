@@ -1,7 +1,7 @@
 /** Runs three copies of the packaged example of docs/guides/spring-boot.md through faults. The tests continue one history. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';

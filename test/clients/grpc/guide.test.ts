@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
-import { ELECTION_TAG } from '@grove/lock-rules';
+import { ELECTION_TAG } from '@grove/recipes/lock-rules';
 import { OperationField, operationSpecs, rpcNameOf } from '@grove/wire';
 import { writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { TestSigner } from '@grove/replica/testing/signer.testkit';

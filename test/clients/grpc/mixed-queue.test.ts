@@ -1,7 +1,7 @@
 /** Workers in every library, in Rust on generated stubs and in kazoo on the ZooKeeper port share one queue. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { pause, until } from '../../cluster/until';

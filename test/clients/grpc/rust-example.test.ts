@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { progress, type RunningProgram } from './failover-programs';

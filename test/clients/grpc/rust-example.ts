@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';

@@ -1,5 +1,5 @@
-import { connect, createPolicy, newUser, type GroveClient } from '@grove/client';
-import { rightNames } from '@grove/wire';
+import { connect, createPolicy, newUser, type GroveClient } from '@grove/typescript';
+import { rightNames } from '@grove/access-policy';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 

@@ -1,4 +1,4 @@
-import type { Auth, GroveClient } from '@grove/client';
+import type { Auth, GroveClient } from '@grove/typescript';
 import type { Library } from '../release';
 
 const ALL = ['read', 'write', 'create', 'delete', 'admin'] as const;

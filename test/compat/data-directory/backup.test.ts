@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import { grove } from '../../cluster/grove-command';
 import { NO_REAPER } from '../../cluster/replica-program';
 import { recover } from '../../cluster/recover-command';

@@ -1,5 +1,5 @@
 /** Checks of the history in a recorded cluster. */
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { SUPERUSER_AUTH } from './recorded-cluster';
 import { queryHistory } from './recorded-history';

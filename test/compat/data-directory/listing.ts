@@ -1,4 +1,4 @@
-import type { GroveClient, QuotaUse } from '@grove/client';
+import type { GroveClient, QuotaUse } from '@grove/typescript';
 
 /** All client-visible state of a cluster, in a JSON-serializable form. */
 export interface Listing {

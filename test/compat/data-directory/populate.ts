@@ -1,6 +1,6 @@
 import { equal, rejects } from 'node:assert/strict';
-import type * as ClientPackage from '@grove/client';
-import type { GroveClient } from '@grove/client';
+import type * as ClientPackage from '@grove/typescript';
+import type { GroveClient } from '@grove/typescript';
 import { callJson } from '../hold-call';
 
 type Client = typeof ClientPackage;

@@ -1,5 +1,5 @@
 /** Checks of the access policy, the locks and the recipe data in a recorded cluster of three replicas. */
-import { connectRecipes, WaitTimeoutError } from '@grove/recipes';
+import { connectRecipes, WaitTimeoutError } from '@grove/typescript/recipes';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { callJson, hold } from '../hold-call';
 import { Login } from './access-policy';

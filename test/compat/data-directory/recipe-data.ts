@@ -1,4 +1,4 @@
-import type { Recipes } from '@grove/recipes';
+import type { Recipes } from '@grove/typescript/recipes';
 import { callJson, hold, type HoldRequest } from '../hold-call';
 import { Login } from './access-policy';
 import type { RecordedHold } from './recorded-state';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, digestIdentity, type Auth, type GroveClient } from '@grove/client';
+import { connect, digestIdentity, type Auth, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { NO_REAPER } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';

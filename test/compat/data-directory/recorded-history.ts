@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 
 /** Two past states of a recording, and what the release answered when it was asked about them. */
 export interface RecordedHistory {

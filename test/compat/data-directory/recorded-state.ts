@@ -1,5 +1,5 @@
-import type { GroveClient } from '@grove/client';
-import type * as ClientPackage from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
+import type * as ClientPackage from '@grove/typescript';
 import type { HoldRequest, HoldResponse } from '../hold-call';
 import type { Listing } from './listing';
 import type { RecordedHistory } from './recorded-history';

@@ -1,6 +1,6 @@
 /** Behaviour that programs written for the latest release rely on, with that release's TypeScript client and with the current one. */
-import * as clientNow from '@grove/client';
-import * as recipesNow from '@grove/recipes';
+import * as clientNow from '@grove/typescript';
+import * as recipesNow from '@grove/typescript/recipes';
 import { ClientNetwork } from '../../clients/conformance/client-network';
 import { until } from '../../cluster/until';
 import { shareCluster } from '../../cluster/with-cluster';

@@ -1,4 +1,4 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { Driver } from '../../clients/conformance/driver';
 import { driverPrograms, type DriverProgram } from '../../clients/conformance/driver-programs';
 import type { Scenarios } from '../../clients/conformance/scenario';

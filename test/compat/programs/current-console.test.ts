@@ -1,4 +1,4 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { RunningConsole, callConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
 import { ReleasedFile, releasedProgram } from '../release';

@@ -1,5 +1,5 @@
-import * as clientNow from '@grove/client';
-import * as recipesNow from '@grove/recipes';
+import * as clientNow from '@grove/typescript';
+import * as recipesNow from '@grove/typescript/recipes';
 import { shareCluster } from '../../cluster/with-cluster';
 import { everyCall as chroots } from '../380f627a/typescript/chroots';
 import { everyCall as client } from '../380f627a/typescript/client';

@@ -1,4 +1,4 @@
-import { connectRecipes, type Hold, type Recipes, type WaitOptions } from '@grove/recipes';
+import { connectRecipes, type Hold, type Recipes, type WaitOptions } from '@grove/typescript/recipes';
 import { shareCluster } from '../../cluster/with-cluster';
 import { releasedLibrary } from '../release';
 

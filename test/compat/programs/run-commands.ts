@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { run as runNow, Terminal } from '@grove/cli';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import type { GroveCluster, GroveClusterOptions } from '../../cluster/grove-cluster';
 import { pause } from '../../cluster/until';
 import { ReleasedFile, releasedProgram } from '../release';

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as ClientPackage from '@grove/client';
+import type * as ClientPackage from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { until } from '../../cluster/until';

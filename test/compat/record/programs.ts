@@ -43,7 +43,7 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
   };
   try {
     await bundle(ReleasedFile.stateMachine, "export * as tree from '@grove/tree'; export * as wire from '@grove/wire';");
-    await bundle(ReleasedFile.client, "export * from '@grove/client'; export * from '@grove/recipes';");
+    await bundle(ReleasedFile.client, "export * from '@grove/typescript'; export * from '@grove/typescript/recipes';");
     await bundle(ReleasedFile.command, "export { run } from './services/cli/src/program';");
     await bundle(ReleasedFile.replica, "import './services/replica/src/main';");
     await bundle(ReleasedFile.configuration, "export { readConfiguration } from './services/replica/src/configuration/configuration';");

@@ -1,15 +1,6 @@
 import { KEY_MARKER_PREFIX, encodeLogin } from '@grove/tree';
-import {
-  EntryKind,
-  POLICY_ACL,
-  POLICY_PATH,
-  encodeOperation,
-  encodePolicy,
-  rightNames,
-  type AccessPolicy,
-  type AccessRule,
-  type Operation,
-} from '@grove/wire';
+import { EntryKind, encodeOperation, type Operation } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, rightNames, type AccessPolicy, type AccessRule } from '@grove/access-policy';
 import type { SeededRandom } from '@grove/test-kit';
 import type { LoggedEntry } from './entry-bytes';
 

@@ -1,7 +1,8 @@
 import * as tree from '@grove/tree';
 import { decodeAnswer } from '@grove/tree/testing/tree-driver';
 import * as wire from '@grove/wire';
-import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodeUtf8, type Operation, encodeMessage } from '@grove/wire';
+import { EntryKind, encodeOperation, encodeUtf8, type Operation, encodeMessage } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH } from '@grove/access-policy';
 import { ReleasedFile, releasedProgram } from '../release';
 import { appendTo, encodeBlock, encodeWithNoData, type LoggedEntry } from './entry-bytes';
 

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect, digestIdentity, listMembers } from '@grove/client';
+import { connect, digestIdentity, listMembers } from '@grove/typescript';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { startReplica } from '@grove/local-cluster';
 import { newDataDirectory } from '../../cluster/repository';

@@ -1,4 +1,4 @@
-import { connect, digestIdentity } from '@grove/client';
+import { connect, digestIdentity } from '@grove/typescript';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import { grove } from '../../cluster/grove-command';

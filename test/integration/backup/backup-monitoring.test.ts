@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { recordBackup, relayedCalls, type Finding } from '@grove/client';
+import { recordBackup, relayedCalls, type Finding } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';

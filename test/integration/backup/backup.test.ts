@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { openBackup } from '@grove/backup';
 import { WriteLoad } from '../../cluster/acknowledged-writes';
 import { repositoryRoot } from '../../cluster/repository';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { groveProcess } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
@@ -16,7 +16,7 @@ function newKey(): { readonly identity: string; readonly recipient: string } {
   const script = `import * as age from 'age-encryption';
     const identity = await age.generateIdentity();
     console.log(JSON.stringify({ identity, recipient: await age.identityToRecipient(identity) }));`;
-  const cwd = join(repositoryRoot, 'packages', 'continuous-backup');
+  const cwd = join(repositoryRoot, 'packages', 'backup');
   const out = execFileSync(process.execPath, ['--no-warnings', '--input-type=module', '--eval', script], { cwd, encoding: 'utf8' });
   return JSON.parse(out) as ReturnType<typeof newKey>;
 }

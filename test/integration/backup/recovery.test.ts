@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove as runGrove } from '../../cluster/grove-command';
 import { recover, type RecoverResult } from '../../cluster/recover-command';

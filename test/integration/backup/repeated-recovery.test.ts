@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { WriteLoad, missingWrites } from '../../cluster/acknowledged-writes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { connect } from '@grove/client';
-import { StateImporter } from '@grove/client/state-importer';
+import { connect } from '@grove/typescript';
+import { StateImporter } from '@grove/typescript/state-importer';
 import { importedZnode } from '@grove/engine/testing/import-batches';
 import type { ImportBatch } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, historyInfo, type GroveClient } from '@grove/client';
+import { connect, historyInfo, type GroveClient } from '@grove/typescript';
 import { chrootRules } from '@grove/cli/internal/commands/chroot-rules';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, groveProcess, type CommandResult } from '../../cluster/grove-command';

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { startReplica } from '@grove/local-cluster';
 import type { CommandResult } from '../../cluster/grove-command';
 import { groveCommand, runInTerminal } from '../../cluster/terminal-command';

@@ -1,5 +1,5 @@
-import { connect, writeOnce } from '@grove/client';
-import { connectRecipes } from '@grove/recipes';
+import { connect, writeOnce } from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { ClientNetwork } from '../../clients/conformance/client-network';
 import { grove, groveAtTerminal } from '../../cluster/grove-command';
 import type { GroveCluster } from '../../cluster/grove-cluster';

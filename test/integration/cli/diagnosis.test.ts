@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { WriteLoad } from '../../cluster/acknowledged-writes';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { connect, historyInfo, ownAcl, type GroveClient } from '@grove/client';
+import { connect, historyInfo, ownAcl, type GroveClient } from '@grove/typescript';
 import { run } from '@grove/cli/internal/program';
 import type { Terminal } from '@grove/cli/internal/output/terminal';
 import { GroveCluster } from '../../cluster/grove-cluster';

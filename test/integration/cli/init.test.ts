@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { initializeCluster } from '@grove/client';
+import { initializeCluster } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { until } from '../../cluster/until';

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { BackgroundGrove, WAIT_MS } from '../../cluster/background-grove';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { groveCommand, runInTerminal } from '../../cluster/terminal-command';

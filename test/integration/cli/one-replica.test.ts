@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { connect, status } from '@grove/client';
+import { connect, status } from '@grove/typescript';
 import type { Command } from 'commander';
 import { describeProgram, run } from '@grove/cli/internal/program';
 import { GroveCluster } from '../../cluster/grove-cluster';

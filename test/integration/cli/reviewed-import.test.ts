@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { Right, connect, openAcl, type GroveClient } from '@grove/client';
+import { Right, connect, openAcl, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';

@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, readFileSync, rmSync, statSync, writeFileSync 
 import { join } from 'node:path';
 import { run } from '@grove/cli';
 import { describeProgram } from '@grove/cli/internal/program';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import type { Command } from 'commander';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';

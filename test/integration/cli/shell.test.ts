@@ -2,7 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { startReplica } from '@grove/local-cluster';
 import { groveProcess } from '../../cluster/grove-command';
 import { NO_SESSION_EXPIRY } from '../../cluster/no-session-expiry';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { run, type Terminal } from '@grove/cli';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { freePorts } from '../../cluster/ports';
 import { repositoryRoot } from '../../cluster/repository';
 import { pause, until } from '../../cluster/until';

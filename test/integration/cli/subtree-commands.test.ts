@@ -1,5 +1,5 @@
 import { mkdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { Right, connect, digestIdentity, type Acl, type GroveClient } from '@grove/client';
+import { Right, connect, digestIdentity, type Acl, type GroveClient } from '@grove/typescript';
 import { run } from '@grove/cli/internal/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Right, connect, type Acl, type GroveClient } from '@grove/client';
+import { Right, connect, type Acl, type GroveClient } from '@grove/typescript';
 import { run } from '@grove/cli/internal/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';

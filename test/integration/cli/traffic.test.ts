@@ -1,4 +1,4 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { grove } from '../../cluster/grove-command';
 import { UnaryClient } from '../../cluster/unary-client';
 import { withCluster } from '../../cluster/with-cluster';

@@ -14,7 +14,7 @@ import {
   type GroveClient,
   type WatchEvent,
   type ZnodeChange,
-} from '@grove/client';
+} from '@grove/typescript';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect, historyInfo, watchStream, type WatchEvent } from '@grove/client';
+import { connect, historyInfo, watchStream, type WatchEvent } from '@grove/typescript';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

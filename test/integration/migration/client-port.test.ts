@@ -6,7 +6,7 @@ import { Selection, type Content } from '@grove/migration/internal/migrate/sourc
 import { quietTerminal as terminal } from '@grove/migration/internal/migrate/znodes.testkit';
 import { parseServer } from '@grove/cli/internal/zookeeper/address';
 import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import { ZooKeeperState, localServerFiles } from '@grove/migration';
 import { FakeEnsemble } from '@grove/migration/testing/fake-ensemble';
 import type { ImportedZnode } from '@grove/wire';

@@ -2,7 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { connect, status } from '@grove/client';
+import { connect, status } from '@grove/typescript';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';

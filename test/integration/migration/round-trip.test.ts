@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { status } from '@grove/client';
+import { status } from '@grove/typescript';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';

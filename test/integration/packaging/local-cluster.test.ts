@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import type * as Local from '@grove/local-cluster';
 import type * as FreePorts from '@grove/local-cluster/internal/free-ports';
 import { RUN_SOURCES } from '../../cluster/repository';

@@ -1,5 +1,5 @@
-import * as api from '@grove/client';
-import { connectRecipes } from '@grove/recipes';
+import * as api from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { encodeOperation } from '@grove/wire';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';

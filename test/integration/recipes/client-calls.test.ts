@@ -1,9 +1,9 @@
 import { deepStrictEqual } from 'node:assert';
 import { once } from 'node:events';
 import { inspect } from 'node:util';
-import * as api from '@grove/client';
-import { connectRecipes, type Recipes } from '@grove/recipes';
-import { rightNames } from '@grove/wire';
+import * as api from '@grove/typescript';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
+import { rightNames } from '@grove/access-policy';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';

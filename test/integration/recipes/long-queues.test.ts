@@ -1,5 +1,5 @@
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { until } from '../../cluster/until';
 
 jest.setTimeout(30_000);

@@ -1,5 +1,5 @@
-import { terminateSession } from '@grove/client';
-import { connectRecipes, type HoldOptions, type Recipes } from '@grove/recipes';
+import { terminateSession } from '@grove/typescript';
+import { connectRecipes, type HoldOptions, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';
 

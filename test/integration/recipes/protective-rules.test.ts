@@ -1,5 +1,5 @@
-import { connect, historyInfo, ownAcl, type GroveClient } from '@grove/client';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connect, historyInfo, ownAcl, type GroveClient } from '@grove/typescript';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { until } from '../../cluster/until';

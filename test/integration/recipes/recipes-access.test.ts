@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { changePolicy, createPolicy, type Acl, type GroveClient } from '@grove/client';
+import { changePolicy, createPolicy, type Acl, type GroveClient } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { connectRecipes, type Recipes } from '@grove/recipes';
-import { rightNames } from '@grove/wire';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
+import { rightNames } from '@grove/access-policy';
 
 const digestOf = (credential: string): string => `${credential.split(':')[0]}:${createHash('sha1').update(credential).digest('base64')}`;
 const aclOf = (scheme: string, id: string): Acl[] => [{ rights: 31, identity: { scheme, id } }];

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { RUN_SOURCES } from '../../cluster/repository';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { ServerProcess } from '../../cluster/server-process';

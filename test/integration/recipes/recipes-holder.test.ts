@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { RUN_SOURCES } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';
 import { until } from '../../cluster/until';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 
 /**
  * Acquires one resource from every recipe (a lock, leadership and so on), and reports that it holds them all. It then repeatedly checks

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { pythonWith } from '../../clients/python-environment';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';

@@ -1,6 +1,6 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 
 let replica: LocalCluster;
 let grove: Recipes;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Right, anyone } from '@grove/client';
+import { Right, anyone } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/recipes';
+import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/typescript/recipes';
 import { until } from '../../cluster/until';
 
 let replica: LocalCluster;

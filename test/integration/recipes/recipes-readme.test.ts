@@ -1,4 +1,4 @@
-import { Recipes } from '@grove/recipes';
+import { Recipes } from '@grove/typescript/recipes';
 import { readExamples } from '../../docs/examples';
 
 // This test checks only that the examples exist. test/docs/examples.test.ts runs them.

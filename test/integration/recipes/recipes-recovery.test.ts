@@ -1,5 +1,5 @@
-import { changePolicy, connect, createPolicy, newUser, terminateSession, type Auth, type GroveClient } from '@grove/client';
-import { connectRecipes, type RecipeEvent, type Recipes } from '@grove/recipes';
+import { changePolicy, connect, createPolicy, newUser, terminateSession, type Auth, type GroveClient } from '@grove/typescript';
+import { connectRecipes, type RecipeEvent, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { pause, until } from '../../cluster/until';

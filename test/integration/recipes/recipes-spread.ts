@@ -1,9 +1,9 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { startCluster } from '@grove/local-cluster';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 
 /**
  * Measures how long a change takes to reach caches in other processes. Each cache has its own session. Every key is written once (200 times

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import * as api from '@grove/client';
+import * as api from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { Recipes, Sessions, connectRecipes } from '@grove/recipes';
+import { Recipes, Sessions, connectRecipes } from '@grove/typescript/recipes';
 
 /** Returns the outcome of `promise` as text, or `pending` if it has not settled after `ms` milliseconds. */
 async function outcomeOf(promise: Promise<unknown>, ms = 5_000): Promise<string> {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError } from '@grove/client';
-import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { ErrorCode, GroveError } from '@grove/typescript';
+import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { CountRecord, HoldRecord, RecipeRecord } from './recipes-records';
 
 /**

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, credentials } from '@grpc/grpc-js';
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { seededRandom, testSeed } from '@grove/test-kit';
 import { type HoldKind } from '@grove/wire';
-import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
+import type { HoldRequest, HoldResponse } from '@grove/recipes';
 import { until } from '../../cluster/until';
 import { decodeHoldResponse, encodeHoldRequest } from '../../locks/hold-codec';
 

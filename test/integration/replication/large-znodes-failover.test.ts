@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

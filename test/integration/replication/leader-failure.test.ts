@@ -1,4 +1,4 @@
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { CallError, UnaryClient, type SessionHandle } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, connect, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, connect, type GroveClient } from '@grove/typescript';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 

@@ -1,4 +1,4 @@
-import { GroveError, connect, type GroveClient } from '@grove/client';
+import { GroveError, connect, type GroveClient } from '@grove/typescript';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { CallError, UnaryClient } from '../../cluster/unary-client';

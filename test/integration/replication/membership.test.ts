@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ErrorCode, changeMembers, listMembers } from '@grove/client';
+import { ErrorCode, changeMembers, listMembers } from '@grove/typescript';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { WriteLoad, missingWrites } from '../../cluster/acknowledged-writes';
 import type { GroveCluster } from '../../cluster/grove-cluster';

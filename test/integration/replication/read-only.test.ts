@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { GroveError, connect } from '@grove/client';
+import { GroveError, connect } from '@grove/typescript';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

@@ -1,6 +1,6 @@
 /** Slow disks and links, as the clients that start at the impaired replica see them. Replicas and clients have their default settings. */
 import { connect as connectTcp } from 'node:net';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { linksBetween } from '../../chaos/network';
 import { PEER_ROUTE, ProxiedNetwork } from '../../chaos/proxied-network';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { connect, type ConnectOptions, type GroveClient } from '@grove/client';
+import { connect, type ConnectOptions, type GroveClient } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

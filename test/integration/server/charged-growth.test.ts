@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { SeededRandom } from '@grove/test-kit';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { REPLICA_MODULES } from '../../cluster/replica-program';

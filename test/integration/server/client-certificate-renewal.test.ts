@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, serverInfo } from '@grove/client';
+import { connect, serverInfo } from '@grove/typescript';
 import { RunningConsole } from '../../browser/running-console';
 import { grove } from '../../cluster/grove-command';
 import { repositoryRoot } from '../../cluster/repository';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { ErrorCode } from '@grove/wire';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';

@@ -12,8 +12,8 @@ import {
   terminateSession,
   watchStream,
   writeOnce,
-} from '@grove/client';
-import { connectRecipes } from '@grove/recipes';
+} from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';

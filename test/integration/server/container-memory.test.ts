@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, GroveError, connect, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, connect, type GroveClient } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { pause, until } from '../../cluster/until';

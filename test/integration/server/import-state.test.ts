@@ -1,5 +1,5 @@
-import { ErrorCode, connect, examine, serverInfo, status, writeOnce } from '@grove/client';
-import { StateImporter } from '@grove/client/state-importer';
+import { ErrorCode, connect, examine, serverInfo, status, writeOnce } from '@grove/typescript';
+import { StateImporter } from '@grove/typescript/state-importer';
 import { importedZnode } from '@grove/engine/testing/import-batches';
 import type { ImportBatch, ImportChange } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
 import { withCluster } from '../../cluster/with-cluster';

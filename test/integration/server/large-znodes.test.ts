@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { ErrorCode } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';

@@ -1,4 +1,4 @@
-import { GroveError, connect, type MultiPart } from '@grove/client';
+import { GroveError, connect, type MultiPart } from '@grove/typescript';
 import { UnaryClient } from '../../cluster/unary-client';
 import { withCluster } from '../../cluster/with-cluster';
 

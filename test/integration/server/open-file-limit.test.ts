@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { connect as dial, type Socket } from 'node:net';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { refusals } from './plaintext-probes';

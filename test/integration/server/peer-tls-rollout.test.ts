@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { newDataDirectory } from '../../cluster/repository';
 import { writeCertificates } from '../../cluster/test-certificates';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';

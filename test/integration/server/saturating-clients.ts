@@ -2,7 +2,7 @@
  * A program whose 1,000 clients each keep 100 writes of 1 KB in flight. Its arguments are the duration in seconds, and the endpoints. It
  * prints a line when the load begins, and then a `LoadReport`.
  */
-import { GroveError, connect, errorName, type GroveClient } from '@grove/client';
+import { GroveError, connect, errorName, type GroveClient } from '@grove/typescript';
 import { pause } from '../../cluster/until';
 
 const CLIENTS = 1_000;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';
 import { pause, until } from '../../cluster/until';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { freePorts } from '../../cluster/ports';
 import { newDataDirectory } from '../../cluster/repository';
 import { writeCertificates } from '../../cluster/test-certificates';

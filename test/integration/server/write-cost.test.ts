@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { withCluster } from '../../cluster/with-cluster';
 
 // The part of the cost guard (test/bench/guard.test.ts) that needs real processes. The kernel supplies the counts.

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { connect, type GroveClient, type SessionWatchEvent } from '@grove/client';
+import { connect, type GroveClient, type SessionWatchEvent } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';

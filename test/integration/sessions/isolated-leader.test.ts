@@ -1,8 +1,8 @@
 import { connect as connectTcp } from 'node:net';
-import { connect } from '@grove/client';
-import { openChannel } from '@grove/client/grpc-channel';
+import { connect } from '@grove/typescript';
+import { openChannel } from '@grove/typescript/grpc-channel';
 import { unaryCall } from '../../cluster/unary-call';
-import { connectRecipes } from '@grove/recipes';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';

@@ -2,7 +2,7 @@
 // it appends a line to FILE with the time at which the check began, and the state.
 // Usage: node lock-holder.cjs ENDPOINTS FILE
 const { appendFileSync } = require('node:fs');
-const { connect } = require('@grove/client');
+const { connect } = require('@grove/typescript');
 
 async function main([endpoints = '', file = '']) {
   const client = await connect({ endpoints: endpoints.split(','), sessionTimeoutMs: 4_000 });

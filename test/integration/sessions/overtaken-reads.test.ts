@@ -1,4 +1,4 @@
-import { ReadOvertakenError, connect, type GroveClient } from '@grove/client';
+import { ReadOvertakenError, connect, type GroveClient } from '@grove/typescript';
 import { ClientNetwork } from '../../clients/conformance/client-network';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';

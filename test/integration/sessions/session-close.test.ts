@@ -1,5 +1,5 @@
-import { connect } from '@grove/client';
-import { connectRecipes } from '@grove/recipes';
+import { connect } from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';

@@ -1,4 +1,4 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 

@@ -1,5 +1,5 @@
 import { connect as connectTcp } from 'node:net';
-import { connect, watchStream, writeOnce, type GroveClient, type SessionState } from '@grove/client';
+import { connect, watchStream, writeOnce, type GroveClient, type SessionState } from '@grove/typescript';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, GroveError, connect } from '@grove/client';
+import { ErrorCode, GroveError, connect } from '@grove/typescript';
 import { ServerProcess } from '../../cluster/server-process';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

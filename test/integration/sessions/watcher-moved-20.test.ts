@@ -1,4 +1,4 @@
-import { connect, watchStream, type GroveClient, type WatchEvent } from '@grove/client';
+import { connect, watchStream, type GroveClient, type WatchEvent } from '@grove/typescript';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { connect, saveSnapshot } from '@grove/client';
+import { connect, saveSnapshot } from '@grove/typescript';
 import { JOURNAL_PAGE_BYTES } from '@grove/storage';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import type { GroveCluster } from '../../cluster/grove-cluster';

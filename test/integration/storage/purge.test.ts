@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, historyInfo } from '@grove/client';
+import { connect, historyInfo } from '@grove/typescript';
 import { ErrorCode } from '@grove/wire';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';

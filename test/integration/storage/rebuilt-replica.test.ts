@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { REPLICA_MODULES } from '../../cluster/replica-program';

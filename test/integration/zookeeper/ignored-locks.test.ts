@@ -1,6 +1,6 @@
 /** Replays the requests of each library's recipe. test/clients/conformance/zookeeper-recipes.test.ts runs the libraries themselves. */
 import { connect as connectTcp } from 'node:net';
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { ErrorCode } from '@grove/wire';
 import { CreateFlag } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
-import { examine } from '@grove/client';
-import { StateImporter } from '@grove/client/state-importer';
+import { examine } from '@grove/typescript';
+import { StateImporter } from '@grove/typescript/state-importer';
 import type { ImportChange, ImportedZnode } from '@grove/wire';
 import { derivedPassword, type ConnectRequest, type ConnectResponse, type ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { examine, listSessions } from '@grove/client';
-import { StateImporter } from '@grove/client/state-importer';
+import { examine, listSessions } from '@grove/typescript';
+import { StateImporter } from '@grove/typescript/state-importer';
 import { ErrorCode, type ImportChange, type ImportedZnode } from '@grove/wire';
 import { derivedPassword } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, readOnlyAcl, type Acl, type GroveClient } from '@grove/client';
+import { connect, readOnlyAcl, type Acl, type GroveClient } from '@grove/typescript';
 import { KerberosRealm, REALM, whyNoKdc } from '../../clients/zookeeper/kerberos-realm';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { freePorts } from '../../cluster/ports';

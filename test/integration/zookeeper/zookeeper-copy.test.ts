@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/client';
+import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/typescript';
 import { freePorts } from '../../cluster/ports';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { run } from '@grove/cli/internal/program';
 import { ZooKeeperConnection } from '@grove/migration/zookeeper-client/connection';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';

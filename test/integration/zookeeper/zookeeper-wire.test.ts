@@ -1,5 +1,5 @@
 import { connect as connectTcp, type Socket } from 'node:net';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
 import { TestConnection, type Reply } from '@grove/zookeeper-wire/testing/test-connection';
 import type { GroveCluster } from '../../cluster/grove-cluster';

@@ -1,4 +1,4 @@
-import { StateImporter } from '@grove/client/state-importer';
+import { StateImporter } from '@grove/typescript/state-importer';
 import type { ImportBatch } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { NO_REAPER } from '../../cluster/replica-program';

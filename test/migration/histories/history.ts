@@ -1,7 +1,7 @@
 import { renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readZooConfig } from '@grove/migration/internal/migrate/config/zoo-config';
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import { MigrationError, ZooKeeperState, localServerFiles, membershipOf, type ServerFiles } from '@grove/migration';
 import { logsAmong, snapshotsAmong, type ZxidFile } from '@grove/migration/internal/files/file-names';
 import { FileReader } from '@grove/migration/internal/files/file-reader';

@@ -1,4 +1,4 @@
-import type { ConnectionEvents } from '@grove/client/session';
+import type { ConnectionEvents } from '@grove/typescript/session';
 import { visitSessionResponse, type SessionResponseVisitor, type WatchEventType } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
 import { keepAliveService, sessionService } from '../environment/client-services';

@@ -1,4 +1,4 @@
-import type { Discovery, Recipes, TakenItem } from '@grove/recipes';
+import type { Discovery, Recipes, TakenItem } from '@grove/typescript/recipes';
 
 /** Number of participants in the double barrier. */
 const MEMBERS = 2;

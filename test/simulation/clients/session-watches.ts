@@ -1,4 +1,4 @@
-import type { PersistentListener, SessionCore, SessionWatchEvent } from '@grove/client/session';
+import type { PersistentListener, SessionCore, SessionWatchEvent } from '@grove/typescript/session';
 import { ErrorCode, type Operation, type WatchEventType } from '@grove/wire';
 import type { WatchName } from '../history';
 import { oneShotOf } from '../invariants/watch-requests';

@@ -1,5 +1,5 @@
-import { SessionCore, defaultSessionOptions, type Answer, type ConnectionEvents, type SessionPorts } from '@grove/client/session';
-import { CallbackRequest } from '@grove/client/internal/session/pending-requests';
+import { SessionCore, defaultSessionOptions, type Answer, type ConnectionEvents, type SessionPorts } from '@grove/typescript/session';
+import { CallbackRequest } from '@grove/typescript/internal/session/pending-requests';
 import { ErrorCode, encodeOperation, isWrite, type Operation, type SessionStarted } from '@grove/wire';
 import type { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';

@@ -1,4 +1,4 @@
-import type { ClientConnection, ConnectionEvents } from '@grove/client/session';
+import type { ClientConnection, ConnectionEvents } from '@grove/typescript/session';
 import { clientDrainedBytes, type ClientSink, type SessionStream } from '@grove/engine';
 import { transmit } from './bottleneck';
 import type { ClientRoutes } from './client-routes';

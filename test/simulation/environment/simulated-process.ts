@@ -7,11 +7,11 @@ import {
   type ClientConnection,
   type ConnectionEvents,
   type RecipeTransport,
-} from '@grove/client';
+} from '@grove/typescript';
 import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { TestCluster, TestReplica } from '@grove/engine/testing/test-cluster';
-import { RecipeService, type Result } from '@grove/recipe-service';
-import { Recipes, Sessions } from '@grove/recipes';
+import { RecipeService, type Result } from '@grove/recipes';
+import { Recipes, Sessions } from '@grove/typescript/recipes';
 import { encodeMessage, decodeMessage } from '@grove/wire';
 
 /**

@@ -1,4 +1,4 @@
-import { PingTracker } from '@grove/client/internal/session/ping-tracker';
+import { PingTracker } from '@grove/typescript/internal/session/ping-tracker';
 import { HostedSessions } from '@grove/engine/internal/connections/hosted-sessions';
 import type { Context } from '@grove/engine/internal/context';
 import { Lease } from '@grove/engine/internal/reads/lease';

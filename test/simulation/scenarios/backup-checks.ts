@@ -1,8 +1,8 @@
 import { gunzipSync } from 'node:zlib';
 import { readBackupStream } from '@grove/backup';
-import { BackupReader, readState, verifyTimeline, type Catalog, type Moment, type PastState } from '@grove/continuous-backup';
-import { UnrecoverableError } from '@grove/continuous-backup/internal/reading/past-state';
-import { StorageError } from '@grove/continuous-backup/internal/storage/object-storage';
+import { BackupReader, readState, verifyTimeline, type Catalog, type Moment, type PastState } from '@grove/backup/continuous';
+import { UnrecoverableError } from '@grove/backup/internal/continuous/reading/past-state';
+import { StorageError } from '@grove/backup/internal/continuous/storage/object-storage';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReferenceTimeline } from './backup-reference';
 import { invertBits, type SimulatedBucket } from './backup-storage';

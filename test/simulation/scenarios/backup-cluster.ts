@@ -1,4 +1,4 @@
-import { timelineName } from '@grove/continuous-backup/format/object-names';
+import { timelineName } from '@grove/backup/continuous/format/object-names';
 import { beginRecoveredCluster, type EngineOptions, type RescuedState } from '@grove/engine';
 import type { SeededRandom } from '@grove/test-kit';
 import { engineOptionsOf } from '../environment/engine-options';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
-import { BackupReader } from '@grove/continuous-backup';
-import type * as ObjectNames from '@grove/continuous-backup/format/object-names';
-import { TermShipper } from '@grove/continuous-backup/internal/shipping/term-shipper';
+import { BackupReader } from '@grove/backup/continuous';
+import type * as ObjectNames from '@grove/backup/continuous/format/object-names';
+import { TermShipper } from '@grove/backup/internal/continuous/shipping/term-shipper';
 import type { beginRecoveredCluster } from '@grove/engine';
 import { LogClock } from '@grove/engine/internal/log/log-clock';
 import { LocalPurge } from '@grove/engine/internal/maintenance/local-purge';
@@ -78,7 +78,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
     seed: 10,
     plant: () =>
       replace(
-        exportsOf('@grove/continuous-backup/format/object-names'),
+        exportsOf('@grove/backup/continuous/format/object-names'),
         'snapshotObject',
         (name: typeof ObjectNames.snapshotObject): typeof name =>
           (fields, isEncrypted) =>
@@ -128,6 +128,6 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   'merged-object-missed': {
     violates: 'verification',
     seed: 73,
-    plant: () => replace(exportsOf('@grove/continuous-backup/internal/format/log-path'), 'covers', () => () => false),
+    plant: () => replace(exportsOf('@grove/backup/internal/continuous/format/log-path'), 'covers', () => () => false),
   },
 };

@@ -1,5 +1,5 @@
-import { Shipper, messageOf, type ShippingSource } from '@grove/continuous-backup';
-import { StorageError } from '@grove/continuous-backup/internal/storage/object-storage';
+import { Shipper, messageOf, type ShippingSource } from '@grove/backup/continuous';
+import { StorageError } from '@grove/backup/internal/continuous/storage/object-storage';
 import { FeedSource } from '@grove/replica/internal/backup/feed-source';
 import { LogRetainer, RETAINER_POLL_MS } from '@grove/replica/internal/backup/log-retainer';
 import type { EventOwner } from '../environment/event-queue';

@@ -1,4 +1,4 @@
-import { MissingObjectError, StorageError, type ObjectStorage } from '@grove/continuous-backup/internal/storage/object-storage';
+import { MissingObjectError, StorageError, type ObjectStorage } from '@grove/backup/internal/continuous/storage/object-storage';
 import type { SeededRandom } from '@grove/test-kit';
 import type { EventOwner } from '../environment/event-queue';
 import type { AsyncLoop } from './backup-loop';

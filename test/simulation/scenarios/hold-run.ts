@@ -1,5 +1,5 @@
 import { Engine, type EngineOptions } from '@grove/engine';
-import { RecipeService } from '@grove/recipe-service';
+import { RecipeService } from '@grove/recipes';
 import { encodeOperation, type HoldKind } from '@grove/wire';
 import { decodeAnswer } from '../clients/unary-response';
 import { engineOptionsOf } from '../environment/engine-options';

@@ -1,4 +1,4 @@
-import type { HoldRequest, HoldResponse, RecipeService } from '@grove/recipe-service';
+import type { HoldRequest, HoldResponse, RecipeService } from '@grove/recipes';
 import type { HoldKind } from '@grove/wire';
 import { Phase, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SeededRandom } from '@grove/test-kit';

@@ -1,9 +1,9 @@
 import type { EngineApi, Verifier } from '@grove/engine';
 import { ROOT, address, requestChange } from '@grove/engine/testing/member-commands';
 import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
-import { GroveError } from '@grove/client';
+import { GroveError } from '@grove/typescript';
 import { ErrorCode, type MembershipChange } from '@grove/wire';
-import type { HoldRequest, HoldResponse } from '@grove/recipe-service';
+import type { HoldRequest, HoldResponse } from '@grove/recipes';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environment';
 import { LockWorkload, type LockCounts } from '../../locks/lock-workload';
 import { LockFaults } from './lock-faults';

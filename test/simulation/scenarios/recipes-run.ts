@@ -1,6 +1,6 @@
-import { ReadOvertakenError } from '@grove/client';
+import { ReadOvertakenError } from '@grove/typescript';
 import { TestCluster } from '@grove/engine/testing/test-cluster';
-import type { Cache, Hold, Recipes } from '@grove/recipes';
+import type { Cache, Hold, Recipes } from '@grove/typescript/recipes';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
 import { CoordinationWorkload } from '../clients/coordination-workload';
 import { Trace } from '../trace';

@@ -1,4 +1,4 @@
-import { defaultSessionOptions } from '@grove/client/session';
+import { defaultSessionOptions } from '@grove/typescript/session';
 import { defaultEngineOptions } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
 import type { Operation } from '@grove/wire';

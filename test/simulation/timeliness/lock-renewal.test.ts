@@ -1,4 +1,4 @@
-import { defaultSessionOptions } from '@grove/client/session';
+import { defaultSessionOptions } from '@grove/typescript/session';
 import { SeededRandom } from '@grove/test-kit';
 import { EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';

@@ -5,7 +5,7 @@ import {
   type ConnectionEvents,
   type SessionPorts,
   type SessionWatchEvent,
-} from '@grove/client/session';
+} from '@grove/typescript/session';
 import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';

@@ -1,4 +1,4 @@
-import { defaultSessionOptions } from '@grove/client/session';
+import { defaultSessionOptions } from '@grove/typescript/session';
 import { SeededRandom } from '@grove/test-kit';
 import type { DiskPlan } from '../environment/simulated-disk';
 import type { NetworkPlan } from '../environment/simulated-network';

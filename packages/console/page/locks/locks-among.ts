@@ -1,4 +1,4 @@
-import { parseLockNode } from '@grove/lock-rules';
+import { parseLockNode } from '@grove/recipes/lock-rules';
 import { parentOf } from '@grove/wire/client/znode-path';
 import { comparePaths } from '../tree/natural-order';
 import { nameOf } from '../tree/paths';

@@ -1,4 +1,4 @@
-import { LockQueue } from '@grove/lock-rules';
+import { LockQueue } from '@grove/recipes/lock-rules';
 import type { Json } from '@grove/wire';
 import { callInOrder } from '../tree/in-order';
 import { childOf } from '../tree/paths';

@@ -1,7 +1,7 @@
 import { isWithin, parentOf } from '@grove/wire/client/znode-path';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { parseLockNode } from '@grove/lock-rules';
+import { parseLockNode } from '@grove/recipes/lock-rules';
 import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { hashOf } from '../route';
 import { readEphemerals } from '../sessions/read-ephemerals';

@@ -1,4 +1,4 @@
-import { parseLockNode } from '@grove/lock-rules';
+import { parseLockNode } from '@grove/recipes/lock-rules';
 import type { Json } from '@grove/wire';
 import { parentOf } from '@grove/wire/client/znode-path';
 import { nameOf } from '../tree/paths';

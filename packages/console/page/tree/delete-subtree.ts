@@ -1,5 +1,5 @@
 import { batchesOf } from '@grove/subtree';
-import { isLockName } from '@grove/lock-rules';
+import { isLockName } from '@grove/recipes/lock-rules';
 import type { Json } from '@grove/wire';
 import { call } from '../calls';
 import { callInOrder } from './in-order';

@@ -1,14 +1,7 @@
 import { createHash } from 'node:crypto';
 import { importedSecretHash } from '@grove/tree';
-import {
-  ErrorCode,
-  IMPORT_SOURCE_ZXID_MAX,
-  POLICY_PATH,
-  decodeUnaryAnswer,
-  encodeOperation,
-  type ImportBatch,
-  type ImportChange,
-} from '@grove/wire';
+import { ErrorCode, IMPORT_SOURCE_ZXID_MAX, decodeUnaryAnswer, encodeOperation, type ImportBatch, type ImportChange } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import type { SessionResult } from '../api';
 import type { EngineOptions } from '../options';
 import { importedZnode, requestImport } from '../testing/import-batches';

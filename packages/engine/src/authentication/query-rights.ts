@@ -1,5 +1,5 @@
 import { withoutReplacedToken, type PolicyView, type Principal, type ReadCaller, type Tree } from '@grove/tree';
-import { POLICY_PATH, decodePolicy } from '@grove/wire';
+import { POLICY_PATH, decodePolicy } from '@grove/access-policy';
 import type { QueryView } from '../ports';
 
 interface PolicyDocument {

@@ -1,4 +1,5 @@
-import { EntryKind, ErrorCode, encodeMessage, withRemedy, type RequestView } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeMessage, type RequestView } from '@grove/wire';
+import { withRemedy } from '../remedies';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';

@@ -1,5 +1,6 @@
 import type { ReadOutcome } from '@grove/tree';
-import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy, type SessionResponseBuilder } from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, type SessionResponseBuilder } from '@grove/wire';
+import { withRemedy } from '../remedies';
 import type { Context } from '../context';
 import { readWork } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';

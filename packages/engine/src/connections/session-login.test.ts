@@ -1,18 +1,5 @@
-import {
-  END_OF_ZXID,
-  ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
-  decodeUtf8,
-  decodeWatchResponse,
-  encodeCursor,
-  encodePolicy,
-  encodeUtf8,
-  errorName,
-  rightNames,
-  type AccessRule,
-  type Operation,
-} from '@grove/wire';
+import { END_OF_ZXID, ErrorCode, decodeUtf8, decodeWatchResponse, encodeCursor, encodeUtf8, errorName, type Operation } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, rightNames, type AccessRule } from '@grove/access-policy';
 import type { Verifier } from '../ports';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';

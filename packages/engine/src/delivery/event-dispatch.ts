@@ -1,5 +1,6 @@
 import { EventType, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
-import { END_OF_ZXID, POLICY_PATH, encodeCursor } from '@grove/wire';
+import { END_OF_ZXID, encodeCursor } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import type { SessionWatcher } from '../connections/session-watcher';
 import type { Context } from '../context';
 import { SharedEvents } from '../watches/encoded-events';

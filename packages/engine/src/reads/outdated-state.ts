@@ -1,5 +1,6 @@
 import type { Tree } from '@grove/tree';
-import { ErrorCode, OperationField, POLICY_PATH, pathOfOperation } from '@grove/wire';
+import { ErrorCode, OperationField, pathOfOperation } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import type { Refusal } from '../ports';
 
 const NOT_FINISHED =

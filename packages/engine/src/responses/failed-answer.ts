@@ -1,4 +1,5 @@
-import { ByteReader, ErrorCode, causeOf, mayHaveRemedy, withRemedy, encodeAnswer } from '@grove/wire';
+import { ByteReader, ErrorCode, causeOf, encodeAnswer } from '@grove/wire';
+import { mayHaveRemedy, withRemedy } from '../remedies';
 
 export const TOO_MANY_STORED_ANSWERS =
   'the responses that clients have not acknowledged use too much memory; wait for responses before sending more writes';

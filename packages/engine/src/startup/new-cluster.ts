@@ -1,7 +1,8 @@
 import { votersOf, type ClusterConfig, type LogPosition, type Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
 import { CREATIONS_MAX, Feature, LOST_NUMBERS, SnapshotLoader, skipForAge, type Tree } from '@grove/tree';
-import { clusterIdText, encodeUtf8, type Lineage, type RevokedCertificate } from '@grove/wire';
+import { clusterIdText, encodeUtf8, type Lineage } from '@grove/wire';
+import { type RevokedCertificate } from '@grove/access-policy';
 import { ApplyLoop, configText, entryCountOf } from '../log/apply-loop';
 import { newClusterId } from '../log/cluster-id';
 import { noopEvents } from '../log/log-replay';

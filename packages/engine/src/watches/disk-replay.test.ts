@@ -2,17 +2,14 @@ import {
   ByteWriter,
   END_OF_ZXID,
   ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
   WatchEventTypeNumber,
   decodeWatchResponse,
   encodeCursor,
-  encodePolicy,
   writeWatchEvent,
-  type AccessRule,
   type Operation,
   type SetWatchesRequest,
 } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, type AccessRule } from '@grove/access-policy';
 import type { HistoryAccess } from '../api';
 import type { EngineOptions } from '../options';
 import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../ports';

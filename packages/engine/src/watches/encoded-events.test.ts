@@ -1,5 +1,6 @@
 import type { ChangeRecord } from '@grove/tree';
-import { POLICY_ACL, POLICY_PATH, SessionResponseBuilder, encodePolicy, rightNames, type AccessRule } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, rightNames, type AccessRule } from '@grove/access-policy';
+import { SessionResponseBuilder } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import { SharedEvent } from './encoded-events';

@@ -1,5 +1,6 @@
 import { EventType, Visibility, type ChangeRecord, type EventTypeNumber, type ReadCaller, type Tree } from '@grove/tree';
-import { ByteReader, ByteWriter, POLICY_PATH, type EncodedEventDetails } from '@grove/wire';
+import { ByteReader, ByteWriter, type EncodedEventDetails } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { eventDetails } from './event-details';
 
 /**

@@ -1,5 +1,6 @@
 import { EventType, WatchTable, type ChangeRecord, type ReadCaller, type Tree } from '@grove/tree';
-import { POLICY_PATH, parentOf } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
+import { parentOf } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
 import type { Emit } from './change-events';

@@ -2,22 +2,19 @@ import { SeededRandom } from '@grove/test-kit';
 import { SnapshotLoader, Tree, type Outcome, type TreeOptions } from '@grove/tree';
 import {
   ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
   decodeUtf8,
   decodeWatchResponse,
   encodeCursor,
   encodeOperation,
-  encodePolicy,
   encodeUtf8,
   isWithin,
   parentOf,
-  type AccessRule,
   type Acl,
   type MultiPart,
   type Operation,
   type WatchResponse,
 } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, type AccessRule } from '@grove/access-policy';
 import type { WatchCall } from '../api';
 import { Authenticator } from '../authentication/authenticator';
 import { CallerIdentities } from '../authentication/caller';

@@ -1,5 +1,6 @@
 import { requestedValuesOf, textBytes, type ChangeRecord, type EventTypeNumber, type ReadCaller } from '@grove/tree';
-import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor } from '@grove/wire';
+import { withRemedy } from '../remedies';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { WatchCall, WatchSink } from '../api';
 import type { CallerResult } from '../authentication/caller';

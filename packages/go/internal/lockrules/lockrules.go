@@ -1,5 +1,5 @@
 // Package lockrules has the names of lock nodes and the order in which they get the lock. All clients follow these rules,
-// and are tested against packages/lock-rules/cases.json.
+// and are tested against packages/recipes/src/lock-rules/cases.json.
 package lockrules
 
 import (

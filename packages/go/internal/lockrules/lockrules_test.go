@@ -36,10 +36,10 @@ type cases struct {
 }
 
 func load(t *testing.T) (all cases) {
-	if _, err := os.Stat("../../../lock-rules"); err != nil {
+	if _, err := os.Stat("../../../recipes/src/lock-rules"); err != nil {
 		t.Skip("the shared cases exist only in Grove's repository")
 	}
-	data, err := os.ReadFile("../../../lock-rules/cases.json")
+	data, err := os.ReadFile("../../../recipes/src/lock-rules/cases.json")
 	if err == nil {
 		err = json.Unmarshal(data, &all)
 	}

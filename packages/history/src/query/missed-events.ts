@@ -2,7 +2,6 @@ import { ChangeNumber, EventType, readUtf8, RequestedValues } from '@grove/tree'
 import {
   ByteWriter,
   END_OF_ZXID,
-  POLICY_PATH,
   Right,
   encodeCursor,
   encodeMessage,
@@ -10,6 +9,7 @@ import {
   writeWatchEvent,
   type EncodedEventDetails,
 } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
 import { pathEndOf, pathStartOf, positionOf, type Position } from './batch-columns';

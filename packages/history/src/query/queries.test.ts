@@ -3,13 +3,8 @@ import {
   END_OF_ZXID,
   EntryKind,
   ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
-  decodePolicy,
   encodeOperation,
-  encodePolicy,
   encodeUtf8,
-  type AccessPolicy,
   type Acl,
   type CreateRequest,
   type DiffRequest,
@@ -17,6 +12,7 @@ import {
   type Operation,
   type ReadAtRequest,
 } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, decodePolicy, encodePolicy, type AccessPolicy } from '@grove/access-policy';
 import type { MissedWatch } from '../history-queries';
 import { collect, MemoryHistory, SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';

@@ -3,18 +3,8 @@ import { eventTypeFor } from '@grove/engine/internal/watches/change-events';
 import { SeededRandom } from '@grove/test-kit';
 import { RequestedValues, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
 import { TreeDriver } from '@grove/tree/testing/tree-driver';
-import {
-  ByteWriter,
-  END_OF_ZXID,
-  ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
-  encodeCursor,
-  encodePolicy,
-  writeWatchEvent,
-  type AccessRule,
-  type Stat,
-} from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, encodeCursor, writeWatchEvent, type Stat } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, type AccessRule } from '@grove/access-policy';
 import type { MissedWatch } from '../history-queries';
 import { collect, MemoryHistory } from '../testing/memory-history';
 import { applyRandomBlocks, CALLERS, randomPath } from '../testing/random-writes';

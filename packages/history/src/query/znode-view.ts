@@ -1,5 +1,6 @@
 import { quotaZnodeOf, redactAcl, redactPolicy } from '@grove/tree';
-import { POLICY_PATH, Right, type Acl, type PastZnode, type Stat } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
+import { Right, type Acl, type PastZnode, type Stat } from '@grove/wire';
 import type { QueryState } from './query-state';
 import type { ValueLoader } from './value-loader';
 import { Flag, Word } from './znode-states';

@@ -1,4 +1,4 @@
-import type { Auth, GroveClient, TlsOptions } from '@grove/client';
+import type { Auth, GroveClient, TlsOptions } from '@grove/typescript';
 import type { KnownSession, ProbedReplica } from '@grove/diagnosis';
 
 /** The cluster and the operator of a migration. The CLI implements it in services/cli/src/commands/migrate/migration-context.ts. */

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, Right, anyone, readOnlyAcl, type Acl } from '@grove/client';
+import { ErrorCode, GroveError, Right, anyone, readOnlyAcl, type Acl } from '@grove/typescript';
 import { Interrupted } from '../operator-error';
 import { credentialFiles } from './credential-file';
 import { follow, type FollowOptions } from './follow';

@@ -1,4 +1,4 @@
-import type { Acl } from '@grove/client';
+import type { Acl } from '@grove/typescript';
 import { Interrupted, OperatorError } from '../operator-error';
 import { SequenceCounters } from './counters';
 import type { CredentialStore } from './credential-file';

@@ -1,4 +1,4 @@
-import { Right, digestIdentity, type Acl, type Identity, type NodeKind } from '@grove/client';
+import { Right, digestIdentity, type Acl, type Identity, type NodeKind } from '@grove/typescript';
 import { isSameIdentity } from '@grove/subtree';
 import type { CredentialStore } from './credential-file';
 import {

@@ -1,4 +1,4 @@
-import type { Acl } from '@grove/client';
+import type { Acl } from '@grove/typescript';
 import { absolutePath, isSameAcl, isSameData } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';

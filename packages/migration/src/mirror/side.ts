@@ -1,4 +1,4 @@
-import type { Acl, Identity, NodeKind } from '@grove/client';
+import type { Acl, Identity, NodeKind } from '@grove/typescript';
 import { absolutePath } from '@grove/subtree';
 import { OperatorError } from '../operator-error';
 

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, Right, type Acl } from '@grove/client';
+import { ErrorCode, GroveError, Right, type Acl } from '@grove/typescript';
 import { commonAcl, isSameAcl, isSameData } from '@grove/subtree';
 import { OperatorError } from '../operator-error';
 import { deniedError, readFrom, relativeParentOf, type MirrorSide, type WriteOutcome, type Znode } from './side';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { Right, digestIdentity, openAcl, type Acl, type Identity } from '@grove/client';
+import { Right, digestIdentity, openAcl, type Acl, type Identity } from '@grove/typescript';
 import { absolutePath, grants, inParallel, isSameIdentity } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';

@@ -1,7 +1,7 @@
-import { ErrorCode, Right, errorName, type Acl, type Identity, type NodeKind } from '@grove/client';
+import { ErrorCode, Right, errorName, type Acl, type Identity, type NodeKind } from '@grove/typescript';
 import { AddWatchMode, CreateFlag, EventType, type ZooKeeperAcl, type ZooKeeperRequest, type ZooKeeperStat } from '@grove/zookeeper-wire';
 import { absolutePath, counterOf, isReserved, relativePath, temporaryChildren } from '@grove/subtree';
-import { POLICY_PATH } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { OperatorError } from '../operator-error';
 import type { ZooKeeperAddress, ZooKeeperSecurity } from '../zookeeper-client/access';
 import { authenticate } from '../zookeeper-client/authenticate';

@@ -1,4 +1,4 @@
-import type { AuthOptions } from '@grove/client';
+import type { AuthOptions } from '@grove/typescript';
 import type { ZooKeeperTls } from './connection';
 import type { SaslMechanism } from './sasl';
 

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { SASL_REALM } from '@grove/wire';
+import { SASL_REALM } from '@grove/access-policy';
 import { NO_CHALLENGE, SaslFailure, type SaslMechanism } from './sasl';
 
 /** ZooKeeper uses the same fixed name as realm and as server name. */

@@ -1,4 +1,4 @@
-import { GssError, Initiator, LibraryError } from '@grove/gssapi';
+import { GssError, Initiator, LibraryError } from '@grove/platform/gssapi';
 import { NO_CHALLENGE, SaslFailure, type SaslExchange, type SaslMechanism } from './sasl';
 
 /** The bit for "no security layer" in the first byte of the offer and of the choice (RFC 4752, section 3.3). */

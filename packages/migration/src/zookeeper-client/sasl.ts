@@ -1,4 +1,4 @@
-import { ErrorCode, errorName } from '@grove/client';
+import { ErrorCode, errorName } from '@grove/typescript';
 import { OperatorError } from '../operator-error';
 import type { ZooKeeperConnection } from './connection';
 

@@ -1,13 +1,13 @@
 import {
   CauseMessage,
   ErrorCode,
-  POLICY_PATH,
   decodeMessage,
   type ExportStep,
   type ImportBatch,
   type ImportChange,
   type ImportedSession,
 } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
 import type { PolicyZnode } from '../policy/policy-znode';

@@ -1,4 +1,5 @@
-import { POLICY_PATH, Right, type Acl, type ImportedZnode } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
+import { Right, type Acl, type ImportedZnode } from '@grove/wire';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
 import { ACL_BYTES_MAX, ACL_ENTRIES_MAX, ACL_ENTRY_HEAD_BYTES } from '../state/acl-table';

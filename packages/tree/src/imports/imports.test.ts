@@ -2,7 +2,6 @@ import { SeededRandom } from '@grove/test-kit';
 import {
   EntryKind,
   ErrorCode,
-  POLICY_PATH,
   encodeMessage,
   encodeUtf8,
   type Acl,
@@ -11,6 +10,7 @@ import {
   type ImportChange,
   type ImportedZnode,
 } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { Feature } from '../feature-level';
 import { importedSecretHash } from '../state/imported-secret';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';

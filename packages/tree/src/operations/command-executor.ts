@@ -1,4 +1,5 @@
-import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, policyMistakes, type OperationView } from '@grove/wire';
+import { CauseMessage, ErrorCode, MZXID_ABSENT, OperationField, type OperationView } from '@grove/wire';
+import { policyMistakes } from '@grove/access-policy/policy-mistakes';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';

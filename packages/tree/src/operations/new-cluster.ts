@@ -1,4 +1,5 @@
-import { decodeUtf8, encodePolicy, type RevokedCertificate } from '@grove/wire';
+import { decodeUtf8 } from '@grove/wire';
+import { encodePolicy, type RevokedCertificate } from '@grove/access-policy';
 import { Feature } from '../feature-level';
 import { Field, RowKind } from '../memory/znode-columns';
 import { Policy } from '../policy/policy';

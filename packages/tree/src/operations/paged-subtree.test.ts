@@ -1,15 +1,6 @@
 import { SeededRandom } from '@grove/test-kit';
-import {
-  ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
-  encodePolicy,
-  encodeUtf8,
-  type AccessRule,
-  type Acl,
-  type GetSubtreeRequest,
-  type GetSubtreeResponse,
-} from '@grove/wire';
+import { ErrorCode, encodeUtf8, type Acl, type GetSubtreeRequest, type GetSubtreeResponse } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, type AccessRule } from '@grove/access-policy';
 import { RecordWriter } from '../memory/record-codec';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,15 +1,5 @@
-import {
-  ErrorCode,
-  MZXID_ABSENT,
-  POLICY_ACL,
-  POLICY_PATH,
-  encodePolicy,
-  encodeUtf8,
-  errorName,
-  type AccessRule,
-  type Acl,
-  type PutRequest,
-} from '@grove/wire';
+import { ErrorCode, MZXID_ABSENT, encodeUtf8, errorName, type Acl, type PutRequest } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, type AccessRule } from '@grove/access-policy';
 import { TreeDriver, loadSnapshot, type Applied } from '../testing/tree-driver';
 
 const ANN = { caller: ['x509:CN=ann'] };

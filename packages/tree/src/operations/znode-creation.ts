@@ -1,4 +1,5 @@
-import { CauseMessage, ErrorCode, POLICY_PATH, type OperationView } from '@grove/wire';
+import { CauseMessage, ErrorCode, type OperationView } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';

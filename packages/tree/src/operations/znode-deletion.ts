@@ -1,4 +1,4 @@
-import { isLockName } from '@grove/lock-rules';
+import { isLockName } from '@grove/recipes/lock-rules';
 import { CauseMessage, ErrorCode, type OperationView } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { readUtf8 } from '../memory/utf8';

@@ -1,4 +1,5 @@
-import { decodePolicy, encodePolicy, type Acl, type Identity } from '@grove/wire';
+import { decodePolicy, encodePolicy } from '@grove/access-policy';
+import { type Acl, type Identity } from '@grove/wire';
 import { decodeLogin, isLogin } from '../state/login';
 import { isMarker } from '../state/session-markers';
 import { parseOpenerMarker } from '../state/session-opener';

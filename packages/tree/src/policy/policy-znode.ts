@@ -1,4 +1,5 @@
-import { POLICY_PATH, Right } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
+import { Right } from '@grove/wire';
 import { RowCache } from '../memory/row-cache';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';

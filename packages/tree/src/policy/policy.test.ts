@@ -1,16 +1,6 @@
 import { SeededRandom } from '@grove/test-kit';
-import {
-  ErrorCode,
-  POLICY_ACL,
-  POLICY_PATH,
-  encodePolicy,
-  encodeUtf8,
-  errorName,
-  rightNames,
-  type AccessPolicy,
-  type AccessRule,
-  type Operation,
-} from '@grove/wire';
+import { ErrorCode, encodeUtf8, errorName, type Operation } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, encodePolicy, rightNames, type AccessPolicy, type AccessRule } from '@grove/access-policy';
 import { encodeLogin } from '../state/login';
 import { TEST_LIMITS, TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';

@@ -1,4 +1,5 @@
-import { ADMIN_ROLE, POLICY_PATH, Right, bitsOf, decodePolicy, type AccessPolicy, type AccessUser } from '@grove/wire';
+import { ADMIN_ROLE, POLICY_PATH, bitsOf, decodePolicy, type AccessPolicy, type AccessUser } from '@grove/access-policy';
+import { Right } from '@grove/wire';
 import { FEATURE_LEVEL_NEWEST, Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';

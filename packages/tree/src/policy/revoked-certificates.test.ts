@@ -1,4 +1,4 @@
-import { encodePolicy } from '@grove/wire';
+import { encodePolicy } from '@grove/access-policy';
 import { Policy } from './policy';
 import { Principals } from './principals';
 

@@ -1,4 +1,4 @@
-import { isLockName } from '@grove/lock-rules';
+import { isLockName } from '@grove/recipes/lock-rules';
 import {
   END_OF_ZXID,
   ErrorCode,

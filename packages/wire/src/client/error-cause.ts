@@ -49,6 +49,13 @@ export const CauseMessage = {
  */
 export type ErrorCause = keyof typeof CauseMessage | 'MOMENT_IN_FUTURE' | 'ZOOKEEPER_AUTHORITATIVE' | 'ZOOKEEPER_IN_PERIOD' | 'PEER_PORT';
 
+const causes = Object.entries(CauseMessage) as [ErrorCause, string][];
+
+/** Returns the cause that this replica has raised with a `CauseMessage`, which a remedy may follow. Clients read it from the response. */
+export function causeOf(message: string): ErrorCause | undefined {
+  return causes.find(([, bare]) => message.startsWith(bare) && (message === bare || message.startsWith('; ', bare.length)))?.[0];
+}
+
 const transientCodes: readonly number[] = [
   ErrorCode.CONNECTIONLOSS,
   ErrorCode.OUTCOMEUNKNOWN,

@@ -5,7 +5,7 @@ import { WriterPool } from '../encoding/writer-pool';
 import { codecs, type Item, type SessionStarted } from '../generated/messages';
 import { RequestView as ReusedRequest, SessionRequestView } from '../generated/views';
 import { writeWatchEvent, type EncodedEventDetails } from './watch';
-import { causeOf } from './remedies';
+import { causeOf } from './error-cause';
 
 /** The server side of the Session stream: decodes request frames and encodes response frames. */
 

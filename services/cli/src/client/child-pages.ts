@@ -1,4 +1,4 @@
-import { ErrorCode, type Stat } from '@grove/client';
+import { ErrorCode, type Stat } from '@grove/typescript';
 import { hasCode } from '../errors/cli-error';
 import { joinPath } from './walk-tree';
 import type { ZnodeReader } from './znode-reader';

@@ -1,7 +1,7 @@
 /** Remedies that depend on the command that failed or on the credentials that it sent. */
 import { X509Certificate } from 'node:crypto';
-import { ErrorCode, GroveError, currentPems } from '@grove/client';
-import { subjectOfLines } from '@grove/wire';
+import { ErrorCode, GroveError, currentPems } from '@grove/typescript';
+import { subjectOfLines } from '@grove/access-policy/certificate-subject';
 import { passwordsOf, type Context } from './context';
 import { CliError, hasWildcard } from '../errors/cli-error';
 

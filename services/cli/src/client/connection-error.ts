@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, checkEndpoint, findMistakes, status, tlsCredentials, type TlsOptions } from '@grove/client';
+import { ErrorCode, GroveError, checkEndpoint, findMistakes, status, tlsCredentials, type TlsOptions } from '@grove/typescript';
 import { CliError, hasCode } from '../errors/cli-error';
 
 const STATUS_TIMEOUT_MS = 1_000;

@@ -1,5 +1,5 @@
-import type { GroveClient, TlsOptions } from '@grove/client';
-import type { TextAuth } from '@grove/client/credential-files';
+import type { GroveClient, TlsOptions } from '@grove/typescript';
+import type { TextAuth } from '@grove/typescript/credential-files';
 import type { OutputFormat } from '../output/format';
 import type { Screen } from '../output/screen';
 import type { Chrooted } from './chroot';

@@ -1,4 +1,4 @@
-import { ErrorCode, type GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
 import { inParallel } from '@grove/subtree';
 import { hasCode } from '../errors/cli-error';
 import type { Progress } from '../output/progress';

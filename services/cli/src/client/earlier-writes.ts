@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 
 /** Keeps a write that one line of a shell has given up from taking effect after a later line, which uses another session. */
 export class EarlierWrites {

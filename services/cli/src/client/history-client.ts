@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { CliError, usageError } from '../errors/cli-error';
 import type { Context } from './context';
 import { withClient } from './session';

@@ -1,4 +1,4 @@
-import { ErrorCode, type GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
 import { CliError, hasCode } from '../errors/cli-error';
 import type { Context } from './context';
 import { withClient } from './session';

@@ -1,6 +1,6 @@
-import { currentPems, type TlsOptions } from '@grove/client';
-import { authOfFile, parseAuth, tokenOfFile } from '@grove/client/credential-files';
-import { secretFileMistake } from '@grove/http2';
+import { currentPems, type TlsOptions } from '@grove/typescript';
+import { authOfFile, parseAuth, tokenOfFile } from '@grove/typescript/credential-files';
+import { secretFileMistake } from '@grove/platform/secret-file';
 import { isClusterId } from '@grove/wire';
 import { asUsageError, usageError } from '../errors/cli-error';
 import { parseEndpoints } from '../input/endpoints';

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/typescript';
 import type { Context } from './context';
 import { LOGIN_HINT, CliError } from '../errors/cli-error';
 import { withClient } from './session';

@@ -1,6 +1,6 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { liftedDenialError } from '@grove/subtree/denials';
-import { POLICY_PATH } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { CliError, hasCode } from '../errors/cli-error';
 import type { Context } from './context';
 import { retryThrottled } from './retry-throttled';

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tlsCredentials, waitForAddress } from '@grove/client';
-import { recordCheck } from '@grove/client/cluster-check';
-import { greet } from '@grove/client/greeting';
+import { tlsCredentials, waitForAddress } from '@grove/typescript';
+import { recordCheck } from '@grove/typescript/cluster-check';
+import { greet } from '@grove/typescript/greeting';
 import { CliError } from '../errors/cli-error';
 import type { Context } from './context';
 

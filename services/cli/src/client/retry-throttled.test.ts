@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import { retryThrottled } from './retry-throttled';
 
 const throttled = (retryAfterMs: number): GroveError => new GroveError(ErrorCode.THROTTLEDOP, '/a', '', 0, retryAfterMs);

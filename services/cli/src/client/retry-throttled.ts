@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 
 const THROTTLED_MS_MIN = 50;
 

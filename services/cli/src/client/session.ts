@@ -1,4 +1,4 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { unlessInterrupted } from '../output/interrupt';
 import type { Terminal } from '../output/terminal';
 import { withoutChroot } from './chroot';

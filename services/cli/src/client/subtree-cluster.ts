@@ -8,7 +8,7 @@ import {
   type GroveClient,
   type Identity,
   type ServerInfo,
-} from '@grove/client';
+} from '@grove/typescript';
 import { Cluster, SubtreeError, type Answer, type Connection, type Request } from '@grove/subtree';
 import { isReservedIn } from './chroot';
 import { passwordsOf, type Context } from './context';

@@ -1,4 +1,4 @@
-import { historyInfo, type GroveClient, type HistoryInfo } from '@grove/client';
+import { historyInfo, type GroveClient, type HistoryInfo } from '@grove/typescript';
 import { UNDO_HINT_ZNODES_MIN } from '../output/help-constants';
 import type { Context } from './context';
 import { suggestedCommand } from './suggested-command';

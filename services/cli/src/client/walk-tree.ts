@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type Stat } from '@grove/client';
+import { ErrorCode, GroveError, type Stat } from '@grove/typescript';
 import type { ZnodeReader } from './znode-reader';
 
 export function joinPath(parent: string, name: string): string {

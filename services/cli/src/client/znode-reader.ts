@@ -7,7 +7,7 @@ import {
   type HistoryMoment,
   type PastSubtree,
   type Stat,
-} from '@grove/client';
+} from '@grove/typescript';
 import { isUnchangedSince } from '@grove/subtree/paths';
 import { hasCode } from '../errors/cli-error';
 import { resolvedText } from '../output/moments';

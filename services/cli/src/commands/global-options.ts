@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/client/variables';
-import { cleanSetting } from '@grove/wire';
+import { DEFAULT_ENDPOINTS, splitCredentials } from '@grove/typescript/variables';
+import { cleanSetting } from '@grove/platform/setting-text';
 import { durationIn } from '../input/duration';
 import type { Environment } from './declaration';
 

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { cleanSetting } from '@grove/wire';
+import { cleanSetting } from '@grove/platform/setting-text';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';
 import type { SecurityOptions } from '../zookeeper/security';
 import type { Environment } from './declaration';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { status } from '@grove/client';
+import { status } from '@grove/typescript';
 import { reportingDelay } from '../client/session';
 import { unlessInterrupted } from '../output/interrupt';
 import { PROBE_TIMEOUT_MS } from './probe';

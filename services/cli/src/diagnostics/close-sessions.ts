@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, terminateSession } from '@grove/client';
+import { ErrorCode, GroveError, terminateSession } from '@grove/typescript';
 import { awaitSessionsEnd, refuseSession, type SessionCloser } from '@grove/diagnosis';
 import { inParallel } from '@grove/subtree';
 import { unlessInterrupted } from '../output/interrupt';

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type SessionsFilter } from '@grove/client';
+import { ErrorCode, GroveError, type SessionsFilter } from '@grove/typescript';
 import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { probeOptions } from './probe';

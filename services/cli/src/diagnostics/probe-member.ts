@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, RelayError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/typescript';
 import { foreignAddressReason, isSameCluster, reachMember } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';

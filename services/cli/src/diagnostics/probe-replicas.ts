@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/client';
+import { ErrorCode, GroveError, callsTo, localMembers, relayedCalls, type ClusterMember } from '@grove/typescript';
 import { TYPICAL_RESPONSE_MS, isResponding, type ProbedReplica } from '@grove/diagnosis';
 import { describeMistake } from '../client/connection-error';
 import type { Context } from '../client/context';

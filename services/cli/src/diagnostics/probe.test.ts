@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import type { Context } from '../client/context';
 import { probeFailureOf } from './probe';
 

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, RelayError, type MembershipOptions, type ReplicaCalls, type ReplicaStatus } from '@grove/client';
+import { ErrorCode, GroveError, RelayError, type MembershipOptions, type ReplicaCalls, type ReplicaStatus } from '@grove/typescript';
 import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';

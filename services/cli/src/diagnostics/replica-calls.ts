@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, callsTo, relayedCalls, type ReplicaCalls } from '@grove/client';
+import { ErrorCode, GroveError, callsTo, relayedCalls, type ReplicaCalls } from '@grove/typescript';
 import type { ProbedReplica } from '@grove/diagnosis';
 
 /**

@@ -1,5 +1,5 @@
-// The index of @grove/client would load the whole library, even for --help.
-import { GroveError } from '@grove/client/session/grove-error';
+// The index of @grove/typescript would load the whole library, even for --help.
+import { GroveError } from '@grove/typescript/session/grove-error';
 import { isFinalCause, ErrorCode, forbiddenPathCharacter } from '@grove/wire';
 
 /** An expected error with a one-line message for the user. */

@@ -1,4 +1,4 @@
-import { Right, type Acl } from '@grove/client';
+import { Right, type Acl } from '@grove/typescript';
 import { usageError } from '../errors/cli-error';
 
 /** Parses and formats ACLs in the syntax of ZooKeeper's CLI: comma-separated `scheme:id:permissions` entries. */

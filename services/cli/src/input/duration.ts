@@ -1,4 +1,4 @@
-import { UNIT_MS, parseDuration } from '@grove/wire';
+import { UNIT_MS, parseDuration } from '@grove/platform/duration';
 import { InvalidArgumentError } from 'commander';
 
 export interface DurationRule {

@@ -1,5 +1,5 @@
-import { splitEndpoints } from '@grove/client';
-import { cleanSetting } from '@grove/wire';
+import { splitEndpoints } from '@grove/typescript';
+import { cleanSetting } from '@grove/platform/setting-text';
 import { formatError, usageError } from '../errors/cli-error';
 import { addressMistake } from './address-mistake';
 

@@ -1,5 +1,5 @@
 /** Refuses identities that no client can have, before a command writes anything. */
-import { identityMistake } from '@grove/wire';
+import { identityMistake } from '@grove/access-policy/policy-mistakes';
 import { usageError } from '../errors/cli-error';
 
 /** The commands whose arguments add identities. Other commands have them only in --acl. */

@@ -1,5 +1,5 @@
-import type { HistoryMoment } from '@grove/client';
-import * as momentText from '@grove/continuous-backup/reading/moment-text';
+import type { HistoryMoment } from '@grove/typescript';
+import * as momentText from '@grove/backup/continuous/reading/moment-text';
 import { InvalidArgumentError } from 'commander';
 
 /** Parses a zxid, a time, or a duration before `nowMs`, as `grove-replica recover --at` does. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { normalizePem } from '@grove/client';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
+import { normalizePem } from '@grove/typescript';
+import { decodeTextFile, NOT_TEXT } from '@grove/platform/text-file';
 import { asUsageError, formatError, usageError } from '../errors/cli-error';
 
 /** Reads the file given to a command-line option. `option` names the option in errors. */

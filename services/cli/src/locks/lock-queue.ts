@@ -1,5 +1,5 @@
-import { ErrorCode, GroveError, type Child, type GroveClient } from '@grove/client';
-import { LockQueue } from '@grove/lock-rules';
+import { ErrorCode, GroveError, type Child, type GroveClient } from '@grove/typescript';
+import { LockQueue } from '@grove/recipes/lock-rules';
 import { escapeControlsInLine } from '../output/escape-controls';
 
 /** Lock kinds as named in `--json` output. */

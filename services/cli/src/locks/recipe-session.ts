@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode } from '@grove/client';
-import type { Recipes } from '@grove/recipes';
+import { ErrorCode } from '@grove/typescript';
+import type { Recipes } from '@grove/typescript/recipes';
 import { explainNoSession } from '../client/connection-error';
 import { longRunningOptions, type Context } from '../client/context';
 import { reportingDelay } from '../client/session';

@@ -1,4 +1,4 @@
-import type { Recipes, Registration } from '@grove/recipes';
+import type { Recipes, Registration } from '@grove/typescript/recipes';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';
 import { ChangeFlag } from './change-flag';

@@ -1,4 +1,4 @@
-import type { Stat } from '@grove/client';
+import type { Stat } from '@grove/typescript';
 import { table, type Table } from './table';
 
 export { table };

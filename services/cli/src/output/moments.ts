@@ -1,4 +1,4 @@
-import type { HistoryMoment, HistoryPoint } from '@grove/client';
+import type { HistoryMoment, HistoryPoint } from '@grove/typescript';
 import type { Terminal } from './terminal';
 import { isoTime } from './times';
 

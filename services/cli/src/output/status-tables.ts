@@ -1,4 +1,4 @@
-import type { ReplicaStatus } from '@grove/client';
+import type { ReplicaStatus } from '@grove/typescript';
 import { colored, textOf, type Piece } from './piece';
 import { table, type Table } from './table';
 import { textWidth } from './text-width';

@@ -1,4 +1,4 @@
-export { localTimeText as isoTime } from '@grove/continuous-backup/reading/moment-text';
+export { localTimeText as isoTime } from '@grove/backup/continuous/reading/moment-text';
 
 /** Formats the local time of day with milliseconds. */
 export function clockTime(ms: number): string {

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, connect, createPolicy, digestIdentity } from '@grove/client';
+import { ErrorCode, connect, createPolicy, digestIdentity } from '@grove/typescript';
 import { StartError, type ClusterSecurity } from '@grove/local-cluster';
-import { ADMIN_ROLE } from '@grove/wire';
+import { ADMIN_ROLE } from '@grove/access-policy';
 import { formatError, hasCode } from '../errors/cli-error';
 import { textOfFile } from '../input/text-file';
 import {

@@ -1,11 +1,11 @@
 import { createSecureContext } from 'node:tls';
-import { currentPems } from '@grove/client';
+import { currentPems } from '@grove/typescript';
 import type { ZooKeeperSecurity } from '@grove/migration/zookeeper-client/access';
 import type { ZooKeeperTls } from '@grove/migration/zookeeper-client/connection';
 import { digestMd5 } from '@grove/migration/zookeeper-client/digest-md5';
 import { gssapi } from '@grove/migration/zookeeper-client/gssapi';
 import type { SaslMechanism } from '@grove/migration/zookeeper-client/sasl';
-import { parseAuth, readAuthFile } from '@grove/client/credential-files';
+import { parseAuth, readAuthFile } from '@grove/typescript/credential-files';
 import { asUsageError, formatError, usageError } from '../errors/cli-error';
 import { bytesOfFile, pemOfFile, textOfFile } from '../input/text-file';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';

@@ -1,5 +1,5 @@
 import type { AuditedOperation, AuditLog } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import { ErrorCode } from '@grove/wire';
 import type { AuditSettings } from '../configuration/access';
 import { AuditFile } from './audit-file';

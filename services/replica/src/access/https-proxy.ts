@@ -1,5 +1,5 @@
 import type { RequestOptions } from 'node:https';
-import { afterHandshake } from '@grove/http2/tunnel-handshake';
+import { afterHandshake } from '@grove/platform/tunnel-handshake';
 
 /**
  * Returns request options that tunnel the request through the proxy. The TLS connection is end-to-end, so the proxy cannot change the

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { JWTVerifyGetKey } from 'jose';
 import type { Issuer } from './issuers';
 import type { KeySet } from './saved-keys';

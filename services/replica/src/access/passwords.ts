@@ -1,6 +1,6 @@
 import { timingSafeEqual, type ScryptOptions } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
-import { PASSWORD_COST, PASSWORD_HASH } from '@grove/wire';
+import { PASSWORD_COST, PASSWORD_HASH } from '@grove/access-policy';
 import { FairQueue } from './fair-queue';
 import { BUSY, CredentialCache } from './credential-cache';
 

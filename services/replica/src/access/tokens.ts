@@ -1,5 +1,5 @@
 import type { TokenClaims, Verdict } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { JWTVerifyGetKey, JWTVerifyOptions, JWTVerifyResult } from 'jose';
 import type { TokenSettings } from '../configuration/access';
 import { FairQueue } from './fair-queue';

@@ -1,6 +1,6 @@
-import { locationText } from '@grove/continuous-backup/storage/location';
+import { locationText } from '@grove/backup/continuous/storage/location';
 import type { BackupFeedApi } from '@grove/engine';
-import type { BackupMetrics, Logger } from '@grove/telemetry';
+import type { BackupMetrics, Logger } from '../telemetry';
 import type { BackupSettings } from '../configuration/backup-settings';
 import { SupervisedChild } from '../process/supervised-child';
 import { NO_FAST_API_CALLS } from '../process/v8-flags';

@@ -1,4 +1,4 @@
-import type { ShippingSource } from '@grove/continuous-backup';
+import type { ShippingSource } from '@grove/backup/continuous';
 import type { BackupFeedApi, FeedBlocks, FeedPosition, FeedSnapshot, FeedStatus } from '@grove/engine';
 
 const CATCH_UP_MS = 2_000;

@@ -8,7 +8,7 @@ import {
   openStorage,
   type ShippingEvents,
   type ShippingSource,
-} from '@grove/continuous-backup';
+} from '@grove/backup/continuous';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';

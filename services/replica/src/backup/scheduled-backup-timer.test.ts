@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import { ScheduledBackupTimer } from './scheduled-backup-timer';
 
 const MINUTE_MS = 60_000;

@@ -1,6 +1,6 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger, ScheduledBackupAge } from '@grove/telemetry';
+import type { Logger, ScheduledBackupAge } from '../telemetry';
 
 const FILE_NAME = 'scheduled-backup.json';
 const SAVE_INTERVAL_MS = 60_000;

@@ -1,4 +1,4 @@
-import type { Location, S3Options, ShippingEvents, ShippingSource } from '@grove/continuous-backup';
+import type { Location, S3Options, ShippingEvents, ShippingSource } from '@grove/backup/continuous';
 
 export interface ShipperSettings {
   readonly location: Location;

@@ -11,9 +11,9 @@ import {
   type Catalog,
   type Moment,
   type PastState,
-} from '@grove/continuous-backup';
-import { DirectoryStorage } from '@grove/continuous-backup/internal/storage/directory-storage';
-import type { ObjectBody } from '@grove/continuous-backup/internal/storage/object-storage';
+} from '@grove/backup/continuous';
+import { DirectoryStorage } from '@grove/backup/internal/continuous/storage/directory-storage';
+import type { ObjectBody } from '@grove/backup/internal/continuous/storage/object-storage';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { ROOT, awaitSuccess, requestChange } from '@grove/engine/testing/member-commands';
 import { TestClient, create } from '@grove/engine/testing/test-client';

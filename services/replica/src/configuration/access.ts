@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { cleanSetting } from '@grove/wire';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
+import { cleanSetting } from '@grove/platform/setting-text';
+import { decodeTextFile, NOT_TEXT } from '@grove/platform/text-file';
 import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { hasOnlyHardwareKeys, parseRecipients } from '@grove/continuous-backup/format/recipients';
-import { SettingError, parseLocation, s3Options, type Location, type S3Options } from '@grove/continuous-backup/storage/location';
-import { cleanSetting } from '@grove/wire';
+import { hasOnlyHardwareKeys, parseRecipients } from '@grove/backup/continuous/format/recipients';
+import { SettingError, parseLocation, s3Options, type Location, type S3Options } from '@grove/backup/continuous/storage/location';
+import { cleanSetting } from '@grove/platform/setting-text';
 import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
 import { optionsOf, type Options } from './setting-options';

@@ -2,7 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { cleanSetting, parseBoolean } from '@grove/wire';
+import { cleanSetting, parseBoolean } from '@grove/platform/setting-text';
 import { misspelledVariables } from './misspelled-variables';
 import type { Setting } from './setting-kinds';
 import { environmentName, settingGroups, settings, type SettingName, type SettingValues } from './settings';

@@ -1,6 +1,6 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { secretFileMistake } from '@grove/http2';
+import { secretFileMistake } from '@grove/platform/secret-file';
 import { parseNameRules, type NameRule } from './auth-to-local';
 import { ConfigurationError } from './configuration-error';
 import { readRemedy } from './file-errors';

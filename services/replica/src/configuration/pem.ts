@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { decodeTextFile } from '@grove/wire/encoding/text-file';
+import { decodeTextFile } from '@grove/platform/text-file';
 
 const block = /^-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\s]*)-----END \1-----\n*/gm;
 const lineLetters = /.{1,64}/g;

@@ -1,4 +1,4 @@
-import { subjectMistake } from '@grove/wire';
+import { subjectMistake } from '@grove/access-policy/certificate-subject';
 import { ConfigurationError } from './configuration-error';
 import { mustHave } from './constraints';
 import type { SettingValues } from './settings';

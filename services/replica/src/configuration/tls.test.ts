@@ -1,5 +1,5 @@
 import { Client, credentials, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
-import { createMetrics, type Metrics } from '@grove/telemetry';
+import { createMetrics, type Metrics } from '../telemetry';
 import { encodeAnswer, encodeUnaryRequest } from '@grove/wire';
 import { ClientServer } from '../grpc/client-server';
 import { PeerServer } from '../peers/peer-server';

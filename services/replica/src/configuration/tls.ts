@@ -1,14 +1,16 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
-import { allowsKeyUsage, secretFileMistake, trustAnchors } from '@grove/http2';
-import { NOT_PEM_TEXT } from '@grove/wire/encoding/text-file';
+import { allowsKeyUsage } from '@grove/platform/key-usage';
+import { secretFileMistake } from '@grove/platform/secret-file';
+import { trustAnchors } from '@grove/platform/trust-anchors';
+import { NOT_PEM_TEXT } from '@grove/platform/text-file';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
 import { parseCertificates, normalizePem } from './pem';
 
 /**
- * TLS certificates and key in PEM format. They can be reloaded at run time (`process/reloading-tls.ts`), so read these fields again for
+ * TLS certificates and key in PEM format. They can be reloaded at run time (`tls/reloading-tls.ts`), so read these fields again for
  * each new connection.
  */
 export interface Tls {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Logger } from '@grove/telemetry';
-import { RefusalLog } from '../process/refusal-log';
+import type { Logger } from '../telemetry';
+import { RefusalLog } from './refusal-log';
 import { normalizeAddress } from './caller-identity';
 
 /** Limits the connections per client address. A `max` of 0 means no limit. */

@@ -3,7 +3,7 @@ import { isIP, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
 import { KEY_MARKER_PREFIX } from '@grove/tree';
-import { subjectOfLines } from '@grove/wire';
+import { subjectOfLines } from '@grove/access-policy/certificate-subject';
 import { javaSubject } from './java-subject';
 
 /**

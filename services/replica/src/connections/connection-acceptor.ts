@@ -1,12 +1,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { CountRefusal } from '@grove/telemetry';
+import type { CountRefusal } from '../telemetry';
 import type { ListenerOptions } from '../configuration/tls';
-import { socketScope } from '../process/fault-scope';
-import { listenOn } from '../process/listen-on';
-import { checkFirstBytes, logConnectionLimit } from '../process/misdirected-clients';
-import { openFiles } from '../process/open-files';
-import { announceClientPort, noticeResponse, portNotice, type PortName } from '../process/port-notice';
+import { socketScope } from './fault-scope';
+import { listenOn } from './listen-on';
+import { checkFirstBytes, logConnectionLimit } from './misdirected-clients';
+import { openFiles } from './open-files';
+import { announceClientPort, noticeResponse, portNotice, type PortName } from './port-notice';
 import { normalizeAddress } from './caller-identity';
 import type { PlaintextObserver } from './plaintext-connections';
 import { isHttp1 } from './protocol-detection';

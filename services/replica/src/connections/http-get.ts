@@ -1,6 +1,6 @@
 import { request as plainRequest } from 'node:http';
 import { request as tlsRequest, type RequestOptions } from 'node:https';
-import { dialOptions } from '@grove/http2';
+import { dialOptions } from '@grove/platform/name-cache';
 
 export interface Reply {
   readonly code: number;

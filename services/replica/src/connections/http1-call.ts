@@ -13,7 +13,7 @@ import {
 } from '@grove/http2';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
-import { splitTarget } from '../process/absolute-form';
+import { splitTarget } from './absolute-form';
 
 export interface Http1CallOptions {
   readonly messageBytesMax: number;

@@ -1,8 +1,8 @@
 import type { ByteCall, CallEvents, Headers, ReadScheduler } from '@grove/http2';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { FaultScope } from '../process/fault-scope';
-import { answerAfterHalfClose } from '../process/half-close';
+import { FaultScope } from './fault-scope';
+import { answerAfterHalfClose } from './half-close';
 import { Http1Call, type Http1CallOptions } from './http1-call';
 
 export interface Http1Options extends Http1CallOptions {

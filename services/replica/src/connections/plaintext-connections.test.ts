@@ -1,4 +1,4 @@
-import { createMetrics } from '@grove/telemetry';
+import { createMetrics } from '../telemetry';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { ADDRESSES_MAX, PlaintextConnections } from './plaintext-connections';
 

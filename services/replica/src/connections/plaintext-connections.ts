@@ -1,4 +1,4 @@
-import type { Logger, Metrics, PlaintextPort } from '@grove/telemetry';
+import type { Logger, Metrics, PlaintextPort } from '../telemetry';
 
 /** Receives the plaintext connections of a port that also accepts TLS. */
 export interface PlaintextObserver {

@@ -1,7 +1,7 @@
 import type { ReadScheduler } from '@grove/http2';
 import { METHODS } from 'node:http';
 import type { Socket } from 'node:net';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from './fault-scope';
 
 /** `PRI` starts the preface of HTTP/2. */
 const methods = METHODS.filter((name) => name !== 'PRI').map((name) => `${name} `);

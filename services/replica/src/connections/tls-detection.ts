@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { TLS_HANDSHAKE } from '../process/tls-record';
+import { TLS_HANDSHAKE } from './tls-record';
 
 /**
  * Waits for a connection's first bytes and passes them to `known`, with whether they start a TLS handshake. The socket is then paused, and the bytes

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
-import type { CountRefusal } from '@grove/telemetry';
+import type { CountRefusal } from '../telemetry';
 import { secureOptions, type ListenerOptions, type Tls } from '../configuration/tls';
 
 /** The TLS errors of a connection that hangs up or stays silent, as a TCP health check does. */

@@ -1,8 +1,8 @@
 import type { EngineApi } from '@grove/engine';
 import type { Examination } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
-import { exposuresOf } from '../process/exposure';
-import { statusReport } from '../process/status-report';
+import { exposuresOf } from '../health/exposure';
+import { statusReport } from '../health/status-report';
 import type { Core } from '../feature-hooks';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { isLoopback } from '../configuration/listen-host';

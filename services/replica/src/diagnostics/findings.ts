@@ -1,10 +1,10 @@
 import type { EngineApi, EngineStatus } from '@grove/engine';
-import type { CertificateExpiry } from '@grove/telemetry';
+import type { CertificateExpiry } from '../telemetry';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
 import type { BackupHealth } from '../backup/backup-supervisor';
-import { expiresImminently, expiresSoon, timeText } from '../process/certificate-expiry';
-import type { Exposure } from '../process/exposure';
-import { sharesOf } from '../process/open-files';
+import { expiresImminently, expiresSoon, timeText } from '../tls/certificate-expiry';
+import type { Exposure } from '../health/exposure';
+import { sharesOf } from '../connections/open-files';
 import { staleBackup } from './backup-finding';
 import { stalledSeconds, type Buckets, type RecentCounts } from './recent-counts';
 

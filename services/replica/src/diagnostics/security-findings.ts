@@ -1,9 +1,10 @@
-/** Evaluates the checklist in docs/security.md, except for the parts in `process/exposure.ts`, which are also logged at startup. */
+/** Evaluates the checklist in docs/security.md, except for the parts in `health/exposure.ts`, which are also logged at startup. */
 import type { PolicyView } from '@grove/tree';
-import { policyMistakes, type QuotaUse } from '@grove/wire';
+import { policyMistakes } from '@grove/access-policy/policy-mistakes';
+import { type QuotaUse } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { isLoopback } from '../configuration/listen-host';
-import type { ReloadingTls } from '../process/reloading-tls';
+import type { ReloadingTls } from '../tls/reloading-tls';
 import type { ReplicaFinding } from './findings';
 
 const MISTAKES_NAMED = 10;

@@ -5,7 +5,7 @@ import { SerialQueue, type Attempted, type KeyValueOp, type KeyValueRow, type Ke
 import type rocksdb from 'rocksdb';
 import { processMemoryBytes } from '../configuration/process-memory';
 import { bindingToLoad } from '../native-binding';
-import { openFiles } from '../process/open-files';
+import { openFiles } from '../connections/open-files';
 import { BackgroundErrorMonitor, removeOldLogs } from './background-errors';
 
 type Database = ReturnType<typeof rocksdb>;

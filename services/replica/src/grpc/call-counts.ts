@@ -1,5 +1,5 @@
 import { errorCodeOf, ErrorCode, GrpcStatus } from '@grove/wire';
-import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestResult } from '../process/request-counts';
+import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestResult } from '../telemetry/request-counts';
 import { bidirectionalMethods, streamingMethods } from './client-protocol';
 
 const statusNames: ReadonlyMap<number, string> = new Map(Object.entries(GrpcStatus).map(([name, code]) => [code, name]));

@@ -1,10 +1,10 @@
 import { ReassemblyBudget } from '@grove/http2';
-import type { CountRefusal } from '@grove/telemetry';
+import type { CountRefusal } from '../telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { AddressLimit } from '../connections/address-limit';
 import { loadDerParser } from '../connections/java-subject';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
-import { reportFault } from '../process/fault-scope';
+import { reportFault } from '../connections/fault-scope';
 import { GrpcServer } from './grpc-server';
 
 /** HTTP/2 flow control window per stream and per connection. It is large enough for a few hundred pipelined 1 KiB writes. */

@@ -14,7 +14,7 @@ import {
   decodeMessage,
 } from '@grove/wire';
 import { fixedLimits } from '@grove/engine';
-import { createMetrics, type Metrics } from '@grove/telemetry';
+import { createMetrics, type Metrics } from '../telemetry';
 import { connect as connectHttp2, constants } from 'node:http2';
 import { connect } from 'node:net';
 import { readConfiguration, type Configuration } from '../configuration/configuration';

@@ -1,5 +1,5 @@
 import type { Clock, EngineApi } from '@grove/engine';
-import type { Logger, Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from '../telemetry';
 import { ErrorCode } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { callFailure } from './call-failure';

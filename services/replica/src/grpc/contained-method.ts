@@ -1,5 +1,5 @@
 import { ErrorCode, GrpcStatus } from '@grove/wire';
-import { FaultScope } from '../process/fault-scope';
+import { FaultScope } from '../connections/fault-scope';
 import { verdictOf } from './call-failure';
 import type { CallHandler, Method } from './grpc-call';
 

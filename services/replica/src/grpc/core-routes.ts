@@ -1,6 +1,6 @@
 import { fixedLimits, type EngineApi, type EngineOptions, type PartSink } from '@grove/engine';
 import { decodeMessage, encodeMessage, membershipChangeIn, type ServerInfo } from '@grove/wire';
-import { statusReport } from '../process/status-report';
+import { statusReport } from '../health/status-report';
 import { version } from '../version';
 import { initializeHandler } from './initialize-route';
 import { operationRoutes } from './operation-routes';

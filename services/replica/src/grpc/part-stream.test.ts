@@ -1,6 +1,6 @@
 import { Client, credentials, Metadata, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import type { MembershipCall, PartSink } from '@grove/engine';
-import { createMetrics, type Metrics } from '@grove/telemetry';
+import { createMetrics, type Metrics } from '../telemetry';
 import { ErrorCode, GrpcStatus, type SavedSnapshotHeader, encodeMessage, decodeMessage } from '@grove/wire';
 import { readConfiguration } from '../configuration/configuration';
 import { SystemClock } from '../process/clock';

@@ -1,6 +1,6 @@
 import { clientDrainedBytes, type ClientSink, type EngineApi, type SessionStream } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
-import type { Metrics } from '@grove/telemetry';
+import type { Metrics } from '../telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';

@@ -1,6 +1,6 @@
 import { identityName, type Caller } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
-import { RefusalLog } from '../process/refusal-log';
+import type { Logger } from '../telemetry';
+import { RefusalLog } from '../connections/refusal-log';
 
 /** The fraction by which the limit may be exceeded for other identities, if one identity holds most of the streams. */
 const RESERVE = 0.1;

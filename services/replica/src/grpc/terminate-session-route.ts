@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from '../connections/fault-scope';
 import { refuse, whenPermitted, type Handler } from './unary-method';
 
 const POLL_MS = 100;

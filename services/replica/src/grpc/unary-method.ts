@@ -1,5 +1,5 @@
 import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult } from '@grove/engine';
-import type { Metrics } from '@grove/telemetry';
+import type { Metrics } from '../telemetry';
 import {
   ErrorCode,
   OperationField,

@@ -1,6 +1,6 @@
 import type { EngineApi, WatchSink } from '@grove/engine';
 import { ErrorCode, GrpcStatus, WatchEventTypeNumber, decodeMessage, type RequestOf } from '@grove/wire';
-import type { Metrics } from '@grove/telemetry';
+import type { Metrics } from '../telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';

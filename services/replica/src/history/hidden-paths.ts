@@ -1,6 +1,7 @@
 import type { HistoryAccess } from '@grove/engine';
 import { PastAccess } from '@grove/tree';
-import { Right, decodePolicy } from '@grove/wire';
+import { Right } from '@grove/wire';
+import { decodePolicy } from '@grove/access-policy';
 
 /**
  * Returns true if the access policy denies the caller READ on a path or below it, whether or not such a znode exists. The built-in rules

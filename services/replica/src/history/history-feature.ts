@@ -1,4 +1,4 @@
-import { declareHistoryUsage } from '@grove/telemetry';
+import { declareHistoryUsage } from '../telemetry';
 import type { Stores } from '../disk/stores';
 import type { Core, FeaturePorts, ReplicaFeature, Servers } from '../feature-hooks';
 import { HistoryService } from './history-service';

@@ -17,7 +17,7 @@ import { refuse, routes, type Reply, type UnaryReply } from '../grpc/unary-metho
 import { dialedMembers } from '../peers/dial-peer';
 import { missedEventsPath } from '../peers/peer-protocol';
 import { callRelay } from '../peers/relay-call';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from '../connections/fault-scope';
 import type { Core, Servers } from '../feature-hooks';
 import { mayHideUnder } from './hidden-paths';
 import { liftedDenials } from './lifted-denials';

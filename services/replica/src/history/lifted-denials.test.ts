@@ -1,4 +1,5 @@
-import { Right, encodePolicy, rightNames, type AccessRule } from '@grove/wire';
+import { Right } from '@grove/wire';
+import { encodePolicy, rightNames, type AccessRule } from '@grove/access-policy';
 import { liftedDenials } from './lifted-denials';
 
 const [ann, bob] = ['x509:CN=ann', 'x509:CN=bob'];

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import type { HistoryAccess } from '@grove/engine';
 import { PastAccess } from '@grove/tree';
-import { RULE_DEPTH_MAX, RULE_PATH_LENGTH_MAX, Right, bitsOf, decodePolicy, isWithin } from '@grove/wire';
+import { RULE_DEPTH_MAX, RULE_PATH_LENGTH_MAX, bitsOf, decodePolicy } from '@grove/access-policy';
+import { Right, isWithin } from '@grove/wire';
 
 /**
  * Returns the permissions that a rule denies in `source`, and that its subject could have on a copy at `destination`. Every grant counts,

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { identityName, type HistoryAccess, type PartSink, type SessionResult } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
-import { reportFault } from '../process/fault-scope';
+import { reportFault } from '../connections/fault-scope';
 import { flushed, type QueryDeps } from './query-deps';
 import type { Query } from './query-protocol';
 

@@ -1,7 +1,7 @@
 import { env } from 'node:process';
 import type { QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import { ErrorCode } from '@grove/wire';
 import { SupervisedChild } from '../process/supervised-child';
 import { heapMegabytesMax, outOfMemory } from './query-memory';

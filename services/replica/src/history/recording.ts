@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FileHistoryStore, type SegmentRetention } from '@grove/history';
-import type { HistoryUsage, Logger } from '@grove/telemetry';
+import type { HistoryUsage, Logger } from '../telemetry';
 import type { HistoryInfo } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import type { RetainedLog } from '../disk/retained-log/retained-log';

@@ -8,7 +8,7 @@ import { encodings, queueDecompression } from '../grpc/decompression';
 import { messageFaults, messageTooLarge, noopHandler, type Call, type CallFailure, type Method } from '../grpc/grpc-call';
 import { unknownMethod } from '../grpc/unknown-method';
 import type { JsonThread } from '../json-thread';
-import { FaultScope } from '../process/fault-scope';
+import { FaultScope } from '../connections/fault-scope';
 import type { ResponseWriter } from './response-formats';
 import { connectError } from './connect-error';
 

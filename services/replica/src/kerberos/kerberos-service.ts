@@ -1,5 +1,5 @@
-import type { AcceptorCredential } from '@grove/gssapi';
-import type { Logger } from '@grove/telemetry';
+import type { AcceptorCredential } from '@grove/platform/gssapi';
+import type { Logger } from '../telemetry';
 import type { KerberosSettings } from '../configuration/kerberos';
 import { splitList } from '../configuration/split-list';
 import type { KerberosCalls } from '../kerberos-thread';

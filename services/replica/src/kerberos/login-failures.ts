@@ -1,6 +1,6 @@
-import type { GssFailure } from '@grove/gssapi';
-import type { Logger } from '@grove/telemetry';
-import { RefusalLog } from '../process/refusal-log';
+import type { GssFailure } from '@grove/platform/gssapi';
+import type { Logger } from '../telemetry';
+import { RefusalLog } from '../connections/refusal-log';
 
 /** Minimum interval between log entries with the same cause, because clients retry. */
 const REPORT_GAP_MS = 10_000;

@@ -1,4 +1,4 @@
-import type { AcceptorName } from '@grove/gssapi';
+import type { AcceptorName } from '@grove/platform/gssapi';
 
 /** The service that ZooKeeper's clients ask for unless they are configured otherwise. */
 const DEFAULT_SERVICE = 'zookeeper';

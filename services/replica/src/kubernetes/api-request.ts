@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { trustAnchors } from '@grove/http2';
+import { trustAnchors } from '@grove/platform/trust-anchors';
 import type { StatefulSet } from '../configuration/stateful-set';
 import { httpGet } from '../connections/http-get';
 

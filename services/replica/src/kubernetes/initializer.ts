@@ -1,5 +1,5 @@
 import type { EngineApi, EngineOptions } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { StatefulSet } from '../configuration/stateful-set';
 import { claimBootstrap, recordCluster, recordName } from './bootstrap-record';
 

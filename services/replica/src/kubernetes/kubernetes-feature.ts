@@ -1,4 +1,4 @@
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { PODS_MAX } from '../configuration/stateful-set';
 import type { Core, ReplicaFeature } from '../feature-hooks';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, SessionResult } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { isPodAddress, podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
 import { OWN_CALL } from '../peers/member-addresses';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { listStores } from '../recovery/staging-directory';
 

@@ -1,8 +1,8 @@
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { usableHost } from '../configuration/listen-host';
 import { PODS_MAX } from '../configuration/stateful-set';
-import { httpEndpoints } from '../process/http';
+import { httpEndpoints } from '../health/http';
 import { STOP_SIGNALS } from '../process/stop-signals';
 
 /**

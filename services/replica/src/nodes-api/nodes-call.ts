@@ -1,8 +1,8 @@
 import { errorCode, type CallEvents, type HeaderField, type MessageFault } from '@grove/http2';
 import { asBuffer } from '../connections/as-buffer';
 import type { NonGrpcRequest } from '../grpc/grpc-server';
-import { FaultScope } from '../process/fault-scope';
-import { countsOf, UNKNOWN_OPERATION } from '../process/request-counts';
+import { FaultScope } from '../connections/fault-scope';
+import { countsOf, UNKNOWN_OPERATION } from '../telemetry/request-counts';
 import { claimsToBeBrowser } from './browser-reads';
 import { badRequest, dataTooLarge, HttpError, refusal } from './http-error';
 import { MethodCaller } from './method-caller';

@@ -1,4 +1,6 @@
-import { forbiddenPathCharacter, parseBoolean, parseDuration, PATH_CHARACTER_RULE } from '@grove/wire';
+import { forbiddenPathCharacter, PATH_CHARACTER_RULE } from '@grove/wire';
+import { parseBoolean } from '@grove/platform/setting-text';
+import { parseDuration } from '@grove/platform/duration';
 import { badRequest, quoted } from './http-error';
 
 export const NODES_PREFIX = '/v1/nodes';

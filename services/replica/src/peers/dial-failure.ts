@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { lookupProblem, type Headers } from '@grove/http2';
+import { lookupProblem } from '@grove/platform/name-cache';
+import { type Headers } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { showsNoProcess } from './dial-peer';
 import { isPlaintextResponse } from './plaintext-fallback';

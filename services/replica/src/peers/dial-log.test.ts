@@ -1,4 +1,4 @@
-import { createMetrics } from '@grove/telemetry';
+import { createMetrics } from '../telemetry';
 import type { PeerSettings } from '../configuration/configuration';
 import type { Tls } from '../configuration/tls';
 import { SystemRandom } from '../process/random';

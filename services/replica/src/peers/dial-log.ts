@@ -1,5 +1,5 @@
 import type { Clock } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import { UNTRUSTED_PEER, type DialFailure } from './dial-failure';
 
 /** A failure that a restart of the peer can explain is logged only after it has lasted this long. */

@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { dialOptions, resolveHost } from '@grove/http2';
+import { dialOptions, resolveHost } from '@grove/platform/name-cache';
 import type { Member } from '@grove/raft';
 import type { PeerSettings } from '../configuration/configuration';
 import { secureOptions } from '../configuration/tls';

@@ -1,5 +1,6 @@
 import type { Clock, PeerIdentity, TimerHandle } from '@grove/engine';
-import { Connection, addressDemoter } from '@grove/http2';
+import { Connection } from '@grove/http2';
+import { addressDemoter } from '@grove/platform/name-cache';
 import type { PeerSettings } from '../configuration/configuration';
 import { availabilityField, parseAvailability, type Availability } from './availability';
 import { dialPeer, hostOf, onDialStep } from './dial-peer';

@@ -1,5 +1,5 @@
 import type { EngineApi, EngineOptions, MembershipCall } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Configuration } from '../configuration/configuration';
 
 type Member = EngineOptions['initialMembers'][number];

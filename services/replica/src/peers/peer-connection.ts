@@ -1,6 +1,7 @@
 import { isIP, type Socket } from 'node:net';
 import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove/engine';
-import { Connection, addressDemoter, type Headers } from '@grove/http2';
+import { Connection, type Headers } from '@grove/http2';
+import { addressDemoter } from '@grove/platform/name-cache';
 import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
 import { DialTrace, type DialFailure } from './dial-failure';

@@ -2,7 +2,7 @@ import { decodeControl, encodeControl, type PeerHello as WireHello } from '@grov
 import type { PeerChannel, PeerIdentity, PeerStatus } from '@grove/engine';
 import type { CallEvents, ConnectionOptions } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
-import { reportFault } from '../process/fault-scope';
+import { reportFault } from '../connections/fault-scope';
 
 export const peerChannels: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
 

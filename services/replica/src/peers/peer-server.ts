@@ -11,7 +11,7 @@ import {
   type HeaderField,
   type Headers,
 } from '@grove/http2';
-import type { CountRefusal, Logger, Metrics } from '@grove/telemetry';
+import type { CountRefusal, Logger, Metrics } from '../telemetry';
 import { ErrorTrailer, GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
@@ -20,8 +20,8 @@ import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { PlaintextConnections } from '../connections/plaintext-connections';
 import { detectProtocol } from '../connections/protocol-detection';
 import { encodeStatusMessage } from '../connections/status-message';
-import { portNotice } from '../process/port-notice';
-import { RefusalLog } from '../process/refusal-log';
+import { portNotice } from '../connections/port-notice';
+import { RefusalLog } from '../connections/refusal-log';
 import { MATCH_SETTINGS } from './dial-failure';
 import { availabilityHeaders, type Availability } from './availability';
 import {

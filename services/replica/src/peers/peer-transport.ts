@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import type { Clock, PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport, Random } from '@grove/engine';
-import { refreshHost } from '@grove/http2';
+import { refreshHost } from '@grove/platform/name-cache';
 import type { ReplicaId } from '@grove/raft';
-import type { Logger, Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from '../telemetry';
 import type { PeerSettings } from '../configuration/configuration';
 import { DialLog } from './dial-log';
 import { dialedAddress, hostOf } from './dial-peer';

@@ -1,6 +1,6 @@
 import type { PeerChannel, PeerEvents } from '@grove/engine';
 import { PeerProcesses } from '@grove/engine/internal/consensus/peer-processes';
-import { createMetrics, type Metrics } from '@grove/telemetry';
+import { createMetrics, type Metrics } from '../telemetry';
 import type * as nodeDns from 'node:dns';
 import { once } from 'node:events';
 import { connect, createServer, isIP, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';

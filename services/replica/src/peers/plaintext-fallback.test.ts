@@ -1,5 +1,5 @@
 import { createServer, type AddressInfo } from 'node:net';
-import { createMetrics } from '@grove/telemetry';
+import { createMetrics } from '../telemetry';
 import type { PeerSettings } from '../configuration/configuration';
 import type { Tls } from '../configuration/tls';
 import { SystemRandom } from '../process/random';

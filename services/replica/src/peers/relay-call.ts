@@ -1,5 +1,6 @@
 import type { Clock } from '@grove/engine';
-import { Connection, lookupProblem } from '@grove/http2';
+import { Connection } from '@grove/http2';
+import { lookupProblem } from '@grove/platform/name-cache';
 import { GrpcStatus, type RelayFailure } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { dialPeer, hostOf } from './dial-peer';

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { alignedDelayMs } from '@grove/telemetry';
+import { alignedDelayMs } from '../telemetry';
 
 /** Ticks fall on multiples of this interval on the process's clock, like the samples of the event loop lag. */
 const TICK_MS = 250;

@@ -1,4 +1,4 @@
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 
 /** The signals that start a graceful shutdown. SIGHUP is among them, so that a replica does not outlive its terminal. */
 export const STOP_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;

@@ -1,5 +1,5 @@
 import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 
 /** A child process with an IPC channel. Its owner decides whether and when to start another. */
 export class SupervisedChild<Command extends object> {

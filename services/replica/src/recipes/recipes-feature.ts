@@ -1,5 +1,5 @@
-import { RecipeService, holdRequestOf, type CallerAuth, type Result } from '@grove/recipe-service';
-import type { Metrics } from '@grove/telemetry';
+import { RecipeService, holdRequestOf, type CallerAuth, type Result } from '@grove/recipes';
+import type { Metrics } from '../telemetry';
 import { ErrorCode, decodeMessage, encodeMessage, recipeMethods, type MethodName, type RecipeMethod, type RequestOf } from '@grove/wire';
 import { callFailure, type FailureDetails } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';

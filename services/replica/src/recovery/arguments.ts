@@ -1,5 +1,5 @@
-import { parseMoment, type Moment } from '@grove/continuous-backup/reading/moment';
-import { SettingError, parseLocation, type Location } from '@grove/continuous-backup/storage/location';
+import { parseMoment, type Moment } from '@grove/backup/continuous/reading/moment';
+import { SettingError, parseLocation, type Location } from '@grove/backup/continuous/storage/location';
 
 /** The parsed arguments of `grove-replica recover`. */
 export interface RecoveryArguments {

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
-import type { Moment } from '@grove/continuous-backup';
-import { pointText } from '@grove/continuous-backup/reading/moment';
-import { s3Options, type Location } from '@grove/continuous-backup/storage/location';
+import type { Moment } from '@grove/backup/continuous';
+import { pointText } from '@grove/backup/continuous/reading/moment';
+import { s3Options, type Location } from '@grove/backup/continuous/storage/location';
 import type { RescuedState } from '@grove/engine';
 import { lineageOf } from '@grove/wire';
 import type * as BackupProgram from '../backup-program';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyEmpty, openBackup, whyOutdated } from '@grove/backup';
-import { hasTimeline } from '@grove/continuous-backup/reading/timeline-directory';
-import { locationText } from '@grove/continuous-backup/storage/location';
+import { hasTimeline } from '@grove/backup/continuous/reading/timeline-directory';
+import { locationText } from '@grove/backup/continuous/storage/location';
 import {
   beginRecoveredCluster,
   readDataDir,

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { localTimeText } from '@grove/continuous-backup/reading/moment-text';
+import { localTimeText } from '@grove/backup/continuous/reading/moment-text';
 import { readConfiguration } from '../configuration/configuration';
 import { explainStartupError } from '../process/startup-errors';
 import { version } from '../version';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:tls';
 import type { PeerIdentity } from '@grove/engine';
-import { refreshHost } from '@grove/http2';
+import { refreshHost } from '@grove/platform/name-cache';
 import type { Configuration, PeerSettings } from '../configuration/configuration';
 import { dialPeer, hostOf } from '../peers/dial-peer';
 import { identify } from '../peers/identify';

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { Availability } from '../peers/availability';
-import { notUpReason } from '../process/readiness';
+import { notUpReason } from '../health/readiness';
 import { decideExit, type ExitDecision, type MemberState } from './exit-decision';
 
 /** Which replicas the orchestrator intends to keep running. */

@@ -1,4 +1,4 @@
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 
 export interface LoggedLine {
   readonly level: string;

@@ -1,5 +1,5 @@
 import type { Call, Method } from '../grpc/grpc-call';
-import { reportFault } from '../process/fault-scope';
+import { reportFault } from '../connections/fault-scope';
 import { decodeFailure, encodeOpening } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 

@@ -1,15 +1,15 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ReadScheduler } from '@grove/http2';
-import type { ConnectionRefusal, CountRefusal, Logger } from '@grove/telemetry';
+import type { ConnectionRefusal, CountRefusal, Logger } from '../telemetry';
 import type { Tls } from '../configuration/tls';
 import type { AddressLimit } from '../connections/address-limit';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
 import type { Method } from '../grpc/grpc-call';
-import { listenOn } from '../process/listen-on';
-import { openFiles } from '../process/open-files';
-import { announceClientPort } from '../process/port-notice';
+import { listenOn } from '../connections/listen-on';
+import { openFiles } from '../connections/open-files';
+import { announceClientPort } from '../connections/port-notice';
 import type { WorkerCommand } from './worker-protocol';
 import { WorkerProcess } from './worker-process';
 

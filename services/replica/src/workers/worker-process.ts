@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { ReadScheduler } from '@grove/http2';
-import type { CountRefusal, Logger } from '@grove/telemetry';
+import type { CountRefusal, Logger } from '../telemetry';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { Method } from '../grpc/grpc-call';
-import { reportFault } from '../process/fault-scope';
-import { countsOf } from '../process/request-counts';
+import { reportFault } from '../connections/fault-scope';
+import { countsOf } from '../telemetry/request-counts';
 import { SupervisedChild } from '../process/supervised-child';
 import { RelayedCalls } from './relayed-calls';
 import {

@@ -1,7 +1,7 @@
-import type { ConnectionRefusal, RequestCount } from '@grove/telemetry';
+import type { ConnectionRefusal, RequestCount } from '../telemetry';
 import type { Tls } from '../configuration/tls';
 import type { ClientPortSettings } from '../grpc/client-port';
-import type { RequestProtocol } from '../process/request-counts';
+import type { RequestProtocol } from '../telemetry/request-counts';
 
 /** If this is the first command-line argument, the replica executable runs as a worker. */
 export const WORKER_ARGUMENT = 'client-worker';

@@ -1,5 +1,5 @@
-import type { CountRefusal } from '@grove/telemetry';
-import { HttpListener, notFound, type Reply } from '../process/http-listener';
+import type { CountRefusal } from '../telemetry';
+import { HttpListener, notFound, type Reply } from '../connections/http-listener';
 import { COMMAND_NAMES, failure, type AdminCommands } from './admin-commands';
 import { formatAdminJson } from './admin-json';
 import type { SuspendableListener } from './gated-port';

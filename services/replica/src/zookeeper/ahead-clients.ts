@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
-import { RefusalLog } from '../process/refusal-log';
+import type { Logger } from '../telemetry';
+import { RefusalLog } from '../connections/refusal-log';
 
 /** Returns a function that logs a client from a later zxid than the cluster's. Such a client only sees its connection close, and retries. */
 export function aheadClientReporter(

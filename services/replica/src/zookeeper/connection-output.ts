@@ -2,7 +2,7 @@ import { clientDrainedBytes } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
 import { JuteWriter, Xid, writeBareReply } from '@grove/zookeeper-wire';
 import { WriteBacklog, type DrainListener } from '../connections/write-backlog';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from '../connections/fault-scope';
 import type { ZooKeeperConnection } from './connection';
 import { LockGuard } from './lock-guard';
 

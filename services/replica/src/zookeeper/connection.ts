@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Caller, ClientSink, SessionStream } from '@grove/engine';
-import type { ConnectionRefusal } from '@grove/telemetry';
+import type { ConnectionRefusal } from '../telemetry';
 import { isMigrating } from '@grove/wire';
 import { ConnectionInput } from './connection-input';
 import { ConnectionOutput } from './connection-output';

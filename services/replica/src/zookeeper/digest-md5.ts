@@ -1,5 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { SASL_REALM } from '@grove/wire';
+import { SASL_REALM } from '@grove/access-policy';
 
 /** Maximum size of the client's digest response (RFC 2831, section 2.1.2). */
 const RESPONSE_BYTES_MAX = 4_096;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { logDisabledWord } from '../process/misdirected-clients';
+import { logDisabledWord } from '../connections/misdirected-clients';
 import { fourLetterWords } from '../configuration/zookeeper-words';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import { zooKeeperConfig } from './config-text';

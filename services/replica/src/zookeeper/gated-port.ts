@@ -1,4 +1,4 @@
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 
 /** Interval between attempts to bind a port that is in use. Clients are waiting during this time. */
 const RETRY_MS = 20;

@@ -8,8 +8,8 @@ import {
   type ConnectRequest,
   type PacketStream,
 } from '@grove/zookeeper-wire';
-import { inActiveScope } from '../process/fault-scope';
-import { logClampedTimeout } from '../process/misdirected-clients';
+import { inActiveScope } from '../connections/fault-scope';
+import { logClampedTimeout } from '../connections/misdirected-clients';
 import type { ZooKeeperConnection } from './connection';
 
 /** Minimum time allowed for a session to start. It exceeds the time that a leaderless replica takes to enter read-only mode. */

@@ -1,5 +1,5 @@
 import type { DiagnosisApi } from '@grove/engine';
-import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, mayIgnore, recipeOfName, type ForeignRecipe } from '@grove/lock-rules';
+import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, mayIgnore, recipeOfName, type ForeignRecipe } from '@grove/recipes/lock-rules';
 
 /** A node of a ZooKeeper library that may ignore the earlier lock node of a native client. */
 export interface IgnoredLock {

@@ -1,7 +1,7 @@
 import type { DiagnosisApi } from '@grove/engine';
 import { ErrorCode, SessionRequestBuilder, encodeOperation } from '@grove/wire';
 import type { JuteWriter } from '@grove/zookeeper-wire';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from '../connections/fault-scope';
 import type { ZooKeeperConnection } from './connection';
 import { findIgnoredLock, isForeignLockNode, type IgnoredLock } from './ignored-lock';
 import { ReplySource } from './pending-replies';

@@ -1,5 +1,5 @@
 import type { EngineApi } from '@grove/engine';
-import type { Logger } from '@grove/telemetry';
+import type { Logger } from '../telemetry';
 import type { ImportPhase } from '@grove/wire';
 import type { GatedPort } from './gated-port';
 

@@ -1,6 +1,6 @@
 import { operationSpecs, rpcNameOf } from '@grove/wire';
 import { opCodeName, type OpCodeName } from '@grove/zookeeper-wire';
-import { countsOf, UNKNOWN_OPERATION } from '../process/request-counts';
+import { countsOf, UNKNOWN_OPERATION } from '../telemetry/request-counts';
 
 /** The request types that are named differently from the operation that the engine counts them as. */
 const operations: Readonly<Partial<Record<OpCodeName, string>>> = {

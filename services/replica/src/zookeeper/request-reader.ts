@@ -1,6 +1,6 @@
 import { ByteWriter, ErrorCode, SessionRequestBuilder } from '@grove/wire';
 import { OpCode, REPLY_HEADER_BYTES, STAT_BYTES } from '@grove/zookeeper-wire';
-import { inActiveScope } from '../process/fault-scope';
+import { inActiveScope } from '../connections/fault-scope';
 import { CapacityWait } from './capacity-wait';
 import type { ZooKeeperConnection } from './connection';
 import { ReplySource } from './pending-replies';

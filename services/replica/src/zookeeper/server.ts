@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi } from '@grove/engine';
-import { zooKeeperReasons, type CountRefusal, type Logger } from '@grove/telemetry';
+import { zooKeeperReasons, type CountRefusal, type Logger } from '../telemetry';
 import { encodeUtf8 } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
@@ -11,8 +11,8 @@ import { ConnectionAcceptor, type AcceptorOptions } from '../connections/connect
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { KerberosService } from '../kerberos/kerberos-service';
-import { noticeResponse, portNotice } from '../process/port-notice';
-import { RefusalLog } from '../process/refusal-log';
+import { noticeResponse, portNotice } from '../connections/port-notice';
+import { RefusalLog } from '../connections/refusal-log';
 import { aheadClientReporter } from './ahead-clients';
 import { parseMembers, zooKeeperConfig } from './config-text';
 import { ZooKeeperConnection } from './connection';

@@ -1,4 +1,4 @@
-import { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from '@grove/telemetry';
+import { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from '../telemetry';
 import { opCodeName } from '@grove/zookeeper-wire';
 
 /** Summary statistics of request latencies, in milliseconds. */

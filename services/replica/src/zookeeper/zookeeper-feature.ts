@@ -1,6 +1,6 @@
 import { KerberosThread } from '../kerberos-thread';
 import { openKerberos, type KerberosService } from '../kerberos/kerberos-service';
-import type { Reply } from '../process/http-listener';
+import type { Reply } from '../connections/http-listener';
 import type { Core, ListeningPorts, ReplicaFeature, Servers } from '../feature-hooks';
 import { commandReply } from './admin-http';
 import { ZooKeeperFrontEnd } from './front-end';

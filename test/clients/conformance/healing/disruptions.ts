@@ -1,4 +1,4 @@
-import { terminateSession } from '@grove/client';
+import { terminateSession } from '@grove/typescript';
 import { grove } from '../../../cluster/grove-command';
 import { superuser } from '../../../cluster/superuser';
 import { pause, until } from '../../../cluster/until';

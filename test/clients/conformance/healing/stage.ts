@@ -1,7 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { changePolicy, createPolicy, listSessions, newUser, type AccessPolicy, type GroveClient } from '@grove/client';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { changePolicy, createPolicy, listSessions, newUser, type AccessPolicy, type GroveClient } from '@grove/typescript';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../../cluster/grove-cluster';
 import { superuser } from '../../../cluster/superuser';
 import type { TestCredentials } from '../test-clusters';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listSessions, terminateSession } from '@grove/client';
+import { listSessions, terminateSession } from '@grove/typescript';
 import type { SeededRandom } from '@grove/test-kit';
 import type { GroveCluster } from '../../../cluster/grove-cluster';
 import { SESSION_TIMEOUT_MS, type PipelineWorker } from './pipeline-worker';

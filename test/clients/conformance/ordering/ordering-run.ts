@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { SeededRandom } from '@grove/test-kit';
 import type { GroveCluster } from '../../../cluster/grove-cluster';
 import { pause } from '../../../cluster/until';

@@ -1,5 +1,5 @@
 import { copyFileSync } from 'node:fs';
-import { connect as connectDirectly, serverInfo } from '@grove/client';
+import { connect as connectDirectly, serverInfo } from '@grove/typescript';
 import { needing } from '../capabilities';
 import type { ConnectArguments } from '../protocol';
 import { childCount, failure, type ScenarioContext, type Scenarios } from '../scenario';

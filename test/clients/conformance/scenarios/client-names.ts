@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { listSessions, listTraffic } from '@grove/client';
+import { listSessions, listTraffic } from '@grove/typescript';
 import { superuser } from '../../../cluster/superuser';
 import { eventually, type ScenarioContext, type Scenarios } from '../scenario';
 

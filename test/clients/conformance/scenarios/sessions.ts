@@ -1,4 +1,4 @@
-import { listSessions, terminateSession } from '@grove/client';
+import { listSessions, terminateSession } from '@grove/typescript';
 import { superuser } from '../../../cluster/superuser';
 import { needing } from '../capabilities';
 import { childCount, eventually, failure, type Scenarios } from '../scenario';

@@ -1,4 +1,4 @@
-import { serverInfo } from '@grove/client';
+import { serverInfo } from '@grove/typescript';
 import { failure, upTo, type Scenarios } from '../scenario';
 
 const EVERY_BYTE = String.fromCharCode(...upTo(256).map((number) => number - 1));

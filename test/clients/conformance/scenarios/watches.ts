@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import { ClientError, fromBase64, type Handle } from '../driver';
 import { eventually, upTo, type Scenarios } from '../scenario';
 import { HISTORY_BYTES } from '../test-clusters';

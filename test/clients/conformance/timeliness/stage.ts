@@ -1,4 +1,4 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { PEER_ROUTE, ProxiedNetwork } from '../../../chaos/proxied-network';
 import { GroveCluster } from '../../../cluster/grove-cluster';
 import { Driver } from '../driver';

@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/client';
+import type { GroveClient } from '@grove/typescript';
 import { FaultProxy } from '../../../cluster/fault-proxy';
 import { FatalProbeError, until } from '../../../cluster/until';
 import type { Client, Driver, Handle, Lock } from '../driver';

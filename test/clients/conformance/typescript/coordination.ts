@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import type { Hold, Leader } from '@grove/recipes';
+import type { Hold, Leader } from '@grove/typescript/recipes';
 import { bytes, send, type Handlers } from './messages';
 import { handles } from './recipes';
 

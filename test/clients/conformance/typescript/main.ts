@@ -1,7 +1,7 @@
 /** The conformance driver for the TypeScript client. See ../README.md. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { ConnectArguments, HandleResults } from '../protocol';
 import { coordinationHandlers } from './coordination';
 import { reportOf, send, type Call } from './messages';

@@ -1,5 +1,5 @@
-import { GroveError, MultiError, ErrorCode, ReadOvertakenError } from '@grove/client';
-import { HoldLostError, WaitTimeoutError, type Recipes } from '@grove/recipes';
+import { GroveError, MultiError, ErrorCode, ReadOvertakenError } from '@grove/typescript';
+import { HoldLostError, WaitTimeoutError, type Recipes } from '@grove/typescript/recipes';
 import type { ClientOperations, ErrorReport } from '../protocol';
 
 /** What an operation needs besides its own arguments. */

@@ -1,4 +1,4 @@
-import type { Recipes } from '@grove/recipes';
+import type { Recipes } from '@grove/typescript/recipes';
 import type { ErrorReport, PipelinedOperation } from '../protocol';
 import { reportOf, type Call, type Handlers } from './messages';
 import { caches } from './recipes';

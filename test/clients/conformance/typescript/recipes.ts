@@ -1,5 +1,5 @@
-import type { WatchStream } from '@grove/client';
-import { HoldLostError, type Cache, type Hold } from '@grove/recipes';
+import type { WatchStream } from '@grove/typescript';
+import { HoldLostError, type Cache, type Hold } from '@grove/typescript/recipes';
 import type { ClientOperations, HandleResults } from '../protocol';
 import { bytes, reportOf, send, type Call, type Handlers } from './messages';
 

@@ -1,4 +1,4 @@
-import type { Acl, FreshnessOptions, MultiPartInput } from '@grove/client';
+import type { Acl, FreshnessOptions, MultiPartInput } from '@grove/typescript';
 import type { AclEntry, ClientOperations, MultiPart } from '../protocol';
 import type { coordinationHandlers } from './coordination';
 import { bytes, type Handlers } from './messages';

@@ -5,7 +5,7 @@
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.
  */
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
-import type * as Grove from '@grove/client';
+import type * as Grove from '@grove/typescript';
 import type {
   Acl,
   AddWatchOptions,
@@ -45,7 +45,7 @@ import type {
   WatchHandle,
   WatchStreamOptions,
   WriteOnceOptions,
-} from '@grove/client';
+} from '@grove/typescript';
 
 const text = (value: string): Uint8Array => Buffer.from(value);
 const plain = (value: Uint8Array): string => Buffer.from(value).toString();

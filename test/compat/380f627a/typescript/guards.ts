@@ -6,9 +6,9 @@
  */
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type * as Client from '@grove/client';
-import type { GroveClient, TerminateOptions } from '@grove/client';
-import type * as RecipesPackage from '@grove/recipes';
+import type * as Client from '@grove/typescript';
+import type { GroveClient, TerminateOptions } from '@grove/typescript';
+import type * as RecipesPackage from '@grove/typescript/recipes';
 
 type Grove = typeof Client & typeof RecipesPackage;
 

@@ -5,10 +5,10 @@
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.
  */
 import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict';
-import type * as Client from '@grove/client';
-import type { ClientPutOptions, GroveClient, RestoreResult, Subtree, UpdateResult, ZnodeChange } from '@grove/client';
-import type * as RecipesPackage from '@grove/recipes';
-import type { TakenItem } from '@grove/recipes';
+import type * as Client from '@grove/typescript';
+import type { ClientPutOptions, GroveClient, RestoreResult, Subtree, UpdateResult, ZnodeChange } from '@grove/typescript';
+import type * as RecipesPackage from '@grove/typescript/recipes';
+import type { TakenItem } from '@grove/typescript/recipes';
 
 type Grove = typeof Client & typeof RecipesPackage;
 

@@ -5,9 +5,18 @@
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.
  */
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
-import type * as Client from '@grove/client';
-import type * as RecipesPackage from '@grove/recipes';
-import type { CacheChange, Hold, HoldOptions, PutOptions, Recipes, RecipesOptions, TakenItem, WaitOptions } from '@grove/recipes';
+import type * as Client from '@grove/typescript';
+import type * as RecipesPackage from '@grove/typescript/recipes';
+import type {
+  CacheChange,
+  Hold,
+  HoldOptions,
+  PutOptions,
+  Recipes,
+  RecipesOptions,
+  TakenItem,
+  WaitOptions,
+} from '@grove/typescript/recipes';
 
 type Grove = typeof Client & typeof RecipesPackage;
 

@@ -5,9 +5,9 @@
  * `grove` holds the exports of `grovekeeper`, either the current or the released ones.
  */
 import { deepEqual, equal, match, rejects } from 'node:assert/strict';
-import type * as Client from '@grove/client';
-import type { GroveClient, WriteOnceOptions } from '@grove/client';
-import type * as RecipesPackage from '@grove/recipes';
+import type * as Client from '@grove/typescript';
+import type { GroveClient, WriteOnceOptions } from '@grove/typescript';
+import type * as RecipesPackage from '@grove/typescript/recipes';
 
 type Grove = typeof Client & typeof RecipesPackage;
 

@@ -1,6 +1,6 @@
 import type { Json } from '@grove/wire';
 import { isMasked } from '@grove/wire/client/rights';
-import { subjectMistake } from '@grove/wire/encoding/certificate-subject';
+import { subjectMistake } from '@grove/access-policy/certificate-subject';
 
 export const permissions = { Read: 1, Write: 2, Create: 4, Delete: 8, Admin: 16 } as const;
 

@@ -9,7 +9,7 @@ import {
   resolveAlias,
 } from '@grove/subtree/export-layout';
 import { parseMetadata, type Metadata, type ZnodeMetadata } from '@grove/subtree/export-metadata';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
+import { decodeTextFile, NOT_TEXT } from '@grove/platform/text-file';
 import { sha256, toHex } from '../bytes';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';

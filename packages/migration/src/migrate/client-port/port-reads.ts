@@ -1,4 +1,4 @@
-import { ErrorCode, errorName } from '@grove/client';
+import { ErrorCode, errorName } from '@grove/typescript';
 import { parentOf } from '@grove/wire';
 import type { ZooKeeperRequest, ZooKeeperResult, ZooKeeperStat } from '@grove/zookeeper-wire';
 import { ConnectionLost, type ZooKeeperConnection } from '../../zookeeper-client/connection';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorName } from '@grove/client';
+import { errorName } from '@grove/typescript';
 import { OperatorError } from '../../operator-error';
 import { authenticate } from '../../zookeeper-client/authenticate';
 import { ConnectionLost, ZooKeeperConnection, dial } from '../../zookeeper-client/connection';

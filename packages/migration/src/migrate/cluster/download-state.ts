@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, saveSnapshot } from '@grove/client';
+import { ErrorCode, GroveError, saveSnapshot } from '@grove/typescript';
 import { SnapshotLoader, type ImportView, type Tree } from '@grove/tree';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';

@@ -1,4 +1,4 @@
-import { StateImporter } from '@grove/client/state-importer';
+import { StateImporter } from '@grove/typescript/state-importer';
 import type { ImportChange } from '@grove/wire';
 import type { Context } from '../context';
 import { ImportRun } from './import-run';

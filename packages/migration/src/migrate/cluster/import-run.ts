@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { GroveError } from '@grove/client';
-import { StateImporter } from '@grove/client/state-importer';
+import { GroveError } from '@grove/typescript';
+import { StateImporter } from '@grove/typescript/state-importer';
 import type { ExportStep, ImportBatch, ImportChange } from '@grove/wire';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';

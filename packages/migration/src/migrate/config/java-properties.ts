@@ -1,5 +1,5 @@
 import { getProperties } from 'properties-file';
-import { decodeTextFile, NOT_TEXT } from '@grove/wire/encoding/text-file';
+import { decodeTextFile, NOT_TEXT } from '@grove/platform/text-file';
 import { messageOf, OperatorError } from '../../operator-error';
 
 /** Parses a file in the syntax of java.util.Properties. As in ZooKeeper, keys and values are trimmed. `label` names the file in errors. */

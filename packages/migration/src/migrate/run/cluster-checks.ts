@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, readPolicy, status, type ReplicaStatus } from '@grove/client';
+import { ErrorCode, GroveError, readPolicy, status, type ReplicaStatus } from '@grove/typescript';
 import type { Examination, ImportPhase } from '@grove/wire';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';

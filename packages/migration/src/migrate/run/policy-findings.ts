@@ -1,4 +1,4 @@
-import type { AccessPolicy } from '@grove/wire';
+import type { AccessPolicy } from '@grove/access-policy';
 import type { Finding } from '../check/assessment';
 import { Tally } from '../check/data-survey';
 import type { ClientNeeds, ServerNeeds } from './client-needs';

@@ -1,4 +1,5 @@
-import { digestFingerprint, type AccessPolicy } from '@grove/wire';
+import { digestFingerprint } from '@grove/wire';
+import { type AccessPolicy } from '@grove/access-policy';
 import { assessConfig } from '../check/assess-config';
 import { Assessment, type Finding } from '../check/assessment';
 import { DataSurvey } from '../check/data-survey';

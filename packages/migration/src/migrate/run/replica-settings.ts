@@ -1,4 +1,4 @@
-import type { AccessPolicy } from '@grove/wire';
+import type { AccessPolicy } from '@grove/access-policy';
 import type { Finding } from '../check/assessment';
 import { neededValue, type ClientNeeds, type ServerNeeds } from './client-needs';
 import { policyFindings } from './policy-findings';

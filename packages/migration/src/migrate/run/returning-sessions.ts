@@ -1,4 +1,4 @@
-import type { SessionDetails } from '@grove/client';
+import type { SessionDetails } from '@grove/typescript';
 
 export type ListedSession = Pick<SessionDetails, 'sessionId' | 'timeoutMs' | 'protocol' | 'address' | 'ephemerals' | 'paths'>;
 

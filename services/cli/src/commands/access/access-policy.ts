@@ -1,5 +1,5 @@
-import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy } from '@grove/client';
-import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
+import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy } from '@grove/typescript';
+import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/access-policy';
 import type { Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
 import { bytesOfFile } from '../../input/text-file';

@@ -1,4 +1,5 @@
-import { ADMIN_ROLE, identityMistake, rightNames, type AccessRule, type RightName } from '@grove/wire';
+import { ADMIN_ROLE, rightNames, type AccessRule, type RightName } from '@grove/access-policy';
+import { identityMistake } from '@grove/access-policy/policy-mistakes';
 import type { Context } from '../../client/context';
 import { editPolicy, editRules } from '../../client/policy-edit';
 import { withClient } from '../../client/session';

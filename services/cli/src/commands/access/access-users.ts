@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser, type GroveClient } from '@grove/client';
+import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser, type GroveClient } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { json } from '../../output/format';

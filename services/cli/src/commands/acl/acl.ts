@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { withClient } from '../../client/session';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
 import type { Context } from '../../client/context';

@@ -1,4 +1,4 @@
-import { digestIdentity } from '@grove/client';
+import { digestIdentity } from '@grove/typescript';
 import { parseAcl } from '../../input/acl-text';
 import { locksOut } from './lockout';
 

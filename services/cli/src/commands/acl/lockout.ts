@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { digestIdentity, type Acl } from '@grove/client';
+import { digestIdentity, type Acl } from '@grove/typescript';
 import { passwordsOf, type Context } from '../../client/context';
 
 type Identity = Acl['identity'];

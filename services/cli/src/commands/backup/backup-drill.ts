@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { whyEmpty } from '@grove/backup';
-import { connect } from '@grove/client';
+import { connect } from '@grove/typescript';
 import { withRecoveredReplica } from '@grove/local-cluster';
-import { UNIT_MS } from '@grove/wire';
+import { UNIT_MS } from '@grove/platform/duration';
 import { interruptSignal, unlessInterrupted } from '../../output/interrupt';
 import { compareRestored } from './compare-restored';
 import type { SourceOptions } from './continuous-source';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Catalog, Period, Point } from '@grove/continuous-backup';
+import type { Catalog, Period, Point } from '@grove/backup/continuous';
 import { interruptSignal, unlessInterrupted } from '../../output/interrupt';
 import { incompleteBackup, openBackupStream, printSummary } from './backup-stream';
 import {

@@ -1,5 +1,5 @@
 import type { SavedState } from '@grove/backup';
-import { ErrorCode } from '@grove/client';
+import { ErrorCode } from '@grove/typescript';
 import {
   Planner,
   absolutePath,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { RetentionResult, WrittenBackup } from '@grove/backup';
-import { ErrorCode, GroveError, listTraffic, saveSnapshot, status, type SavedSnapshotHeader } from '@grove/client';
+import { ErrorCode, GroveError, listTraffic, saveSnapshot, status, type SavedSnapshotHeader } from '@grove/typescript';
 import { interruptSignal, unlessInterrupted } from '../../output/interrupt';
 import { incompleteBackup, openBackupStream, printSummary, type BackupStream } from './backup-stream';
 import type { Context } from '../../client/context';

@@ -1,5 +1,5 @@
 import type { SavedState } from '@grove/backup';
-import { ErrorCode, type GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
 import { inParallel, isReserved } from '@grove/subtree';
 import { retryThrottled } from '../../client/retry-throttled';
 import { CliError, hasCode } from '../../errors/cli-error';

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
-import type * as ContinuousBackup from '@grove/continuous-backup';
-import type { BackupReader, Catalog, PastState, S3Options } from '@grove/continuous-backup';
-import { cleanSetting } from '@grove/wire';
+import type * as ContinuousBackup from '@grove/backup/continuous';
+import type { BackupReader, Catalog, PastState, S3Options } from '@grove/backup/continuous';
+import { cleanSetting } from '@grove/platform/setting-text';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { Interrupted, unlessInterrupted } from '../../output/interrupt';
@@ -20,7 +20,7 @@ const PROGRESS_MS = 200;
 const SLOW_STORAGE_MS = 5_000;
 
 /** Imports the package on demand, so that other subcommands start faster. */
-export const continuousPackage = (): Promise<typeof ContinuousBackup> => import('@grove/continuous-backup');
+export const continuousPackage = (): Promise<typeof ContinuousBackup> => import('@grove/backup/continuous');
 
 /** Returns true for a directory or a URL, and false for a backup file. */
 export function isContinuous(source: string): boolean {

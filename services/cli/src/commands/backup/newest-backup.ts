@@ -1,8 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SavedState } from '@grove/backup';
-import { clusterIdOf } from '@grove/continuous-backup/format/object-names';
-import { hasTimeline } from '@grove/continuous-backup/reading/timeline-directory';
+import { clusterIdOf } from '@grove/backup/continuous/format/object-names';
+import { hasTimeline } from '@grove/backup/continuous/reading/timeline-directory';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { isContinuous, readTimeline, withReader, type SourceOptions } from './continuous-source';

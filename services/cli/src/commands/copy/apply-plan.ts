@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { Planner, SubtreeError, Transfer, deletePart, relativePath, type Cluster } from '@grove/subtree';
 import { parentOf } from '@grove/wire';
 import type { Context } from '../../client/context';

@@ -1,5 +1,5 @@
 /** Finds the permission or quota that would stop an import, for a dry run or before the first of several transactions. */
-import { ErrorCode, type GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
 import { SubtreeError, batchesOf, checkDeletable, deletePart, relativePath, type Cluster, type Part } from '@grove/subtree';
 import { fullPath } from '../../client/chroot';
 import type { Context } from '../../client/context';

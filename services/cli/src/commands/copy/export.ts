@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import { readState, relativePath } from '@grove/subtree';
 import { METADATA_FILE, hasExportedFile } from '@grove/subtree/export-layout';
-import { POLICY_PATH } from '@grove/wire';
+import { POLICY_PATH } from '@grove/access-policy';
 import { isMasked } from '@grove/wire/client/rights';
 import { fullPath } from '../../client/chroot';
 import type { Context } from '../../client/context';

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, connect, type Acl, type GroveClient, type Identity } from '@grove/client';
+import { ErrorCode, GroveError, connect, type Acl, type GroveClient, type Identity } from '@grove/typescript';
 import {
   SessionLostError,
   readDeniedError,

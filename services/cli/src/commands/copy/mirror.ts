@@ -1,4 +1,4 @@
-import type { Acl } from '@grove/client';
+import type { Acl } from '@grove/typescript';
 import { credentialFiles } from '@grove/migration/mirror/credential-file';
 import { follow } from '@grove/migration/mirror/follow';
 import type { OpenSide } from '@grove/migration/mirror/side';

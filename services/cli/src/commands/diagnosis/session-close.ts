@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ErrorCode, readPolicy, type GroveClient } from '@grove/client';
+import { ErrorCode, readPolicy, type GroveClient } from '@grove/typescript';
 import { withoutChroot } from '../../client/chroot';
 import { withClient } from '../../client/session';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Traffic } from '@grove/client';
+import type { Traffic } from '@grove/typescript';
 import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate } from '@grove/diagnosis';
 import type { Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';

@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient, type HistoryMoment, type ZnodeDifference } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient, type HistoryMoment, type ZnodeDifference } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';

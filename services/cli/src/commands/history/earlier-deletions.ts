@@ -1,4 +1,4 @@
-import { ErrorCode, type GroveClient } from '@grove/client';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
 import type { ChangeReader, EarlierDeletions } from '@grove/diagnosis';
 import { hasCode } from '../../errors/cli-error';
 import { escapeControlsInLine } from '../../output/escape-controls';

@@ -6,7 +6,7 @@ import {
   type GroveClient,
   type HistoryMoment,
   type ZnodeChange,
-} from '@grove/client';
+} from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';
 import { warnIfPartial } from '../../client/policy-restriction';

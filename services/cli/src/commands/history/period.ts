@@ -1,4 +1,4 @@
-import type { HistoryMoment } from '@grove/client';
+import type { HistoryMoment } from '@grove/typescript';
 import { usageError } from '../../errors/cli-error';
 import { momentText } from '../../output/moments';
 

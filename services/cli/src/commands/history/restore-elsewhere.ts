@@ -7,7 +7,7 @@ import {
   type HistoryMoment,
   type RestoreResult,
   type RestoreStep,
-} from '@grove/client';
+} from '@grove/typescript';
 import {
   Planner,
   absolutePath,

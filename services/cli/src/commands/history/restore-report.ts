@@ -1,4 +1,4 @@
-import type { RestoreAction, RestoreResult } from '@grove/client';
+import type { RestoreAction, RestoreResult } from '@grove/typescript';
 import { escapeControlsInLine } from '../../output/escape-controls';
 import { plural } from '../../output/plural';
 

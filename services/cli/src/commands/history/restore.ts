@@ -1,4 +1,4 @@
-import { ErrorCode, type GroveClient, type HistoryMoment, type RestoreOptions, type RestoreResult } from '@grove/client';
+import { ErrorCode, type GroveClient, type HistoryMoment, type RestoreOptions, type RestoreResult } from '@grove/typescript';
 import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
 import { isReservedIn } from '../../client/chroot';
 import type { Context } from '../../client/context';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, historyInfo, type HistoryInfo } from '@grove/client';
+import { ErrorCode, GroveError, historyInfo, type HistoryInfo } from '@grove/typescript';
 import type { ProbedReplica } from '@grove/diagnosis';
 import type { Context } from '../../client/context';
 import { withHistory } from '../../client/history-client';

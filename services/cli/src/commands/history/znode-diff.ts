@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import type { HistoricalZnode } from '@grove/client';
+import type { HistoricalZnode } from '@grove/typescript';
 import { structuredPatch } from 'diff';
 import { counterOf } from '@grove/subtree';
 import { formatAcl, formatRights } from '../../input/acl-text';

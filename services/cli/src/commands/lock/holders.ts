@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withClient } from '../../client/session';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';

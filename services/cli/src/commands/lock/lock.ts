@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode } from '@grove/client';
-import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
+import { ErrorCode } from '@grove/typescript';
+import type { Hold, HoldOptions, Recipes } from '@grove/typescript/recipes';
 import { firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
 import { checkPath } from '../../input/znode-path';

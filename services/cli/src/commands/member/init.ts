@@ -1,6 +1,6 @@
 /** Implements `grove init`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, initializeCluster, status, type ReplicaStatus } from '@grove/client';
+import { ErrorCode, initializeCluster, status, type ReplicaStatus } from '@grove/typescript';
 import { describeMistakes } from '../../client/connection-error';
 import type { Context } from '../../client/context';
 import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';

@@ -1,4 +1,4 @@
-import { errorName, type ClusterMember, type DryRun, type Membership } from '@grove/client';
+import { errorName, type ClusterMember, type DryRun, type Membership } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { json, table } from '../../output/format';
 import { memberRoleOf } from './member-role';

@@ -1,4 +1,4 @@
-import { changeMembers, type DryRun, type Membership, type MembershipOptions } from '@grove/client';
+import { changeMembers, type DryRun, type Membership, type MembershipOptions } from '@grove/typescript';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '../../client/context';
 import { formatError } from '../../errors/cli-error';

@@ -1,4 +1,4 @@
-import type { ClusterMember } from '@grove/client';
+import type { ClusterMember } from '@grove/typescript';
 import { memberRoleOf } from './member-role';
 
 /** Returns the notes after a membership change: whether it had no effect, and what is still pending. */

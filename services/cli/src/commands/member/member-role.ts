@@ -1,4 +1,4 @@
-import type { ClusterMember } from '@grove/client';
+import type { ClusterMember } from '@grove/typescript';
 
 /** Returns a member's role, such as voter or observer, as shown in the ROLE column of the member table. */
 export function memberRoleOf({ voter, observer, replaced, incarnation }: ClusterMember): string {

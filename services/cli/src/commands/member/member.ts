@@ -9,7 +9,7 @@ import {
   type Membership,
   type MembershipChange,
   type MembershipOptions,
-} from '@grove/client';
+} from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { CliError, usageError } from '../../errors/cli-error';

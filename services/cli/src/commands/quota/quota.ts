@@ -1,4 +1,4 @@
-import { ErrorCode, type QuotaUse } from '@grove/client';
+import { ErrorCode, type QuotaUse } from '@grove/typescript';
 import { KEEP_LIMIT, type Quota } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { withClient } from '../../client/session';

@@ -1,6 +1,6 @@
 import { fstatSync, readFileSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
-import { NOT_TEXT, textEncodingOf } from '@grove/wire/encoding/text-file';
+import { NOT_TEXT, textEncodingOf } from '@grove/platform/text-file';
 import { usageError } from '../../errors/cli-error';
 
 /** Returns the text of standard input. A file is decoded at once, so that invalid bytes stop a script before its first command. */

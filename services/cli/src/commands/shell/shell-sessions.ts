@@ -1,4 +1,4 @@
-import type { GroveClient, SessionState } from '@grove/client';
+import type { GroveClient, SessionState } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { EarlierWrites } from '../../client/earlier-writes';
 import { openSession } from '../../client/session';

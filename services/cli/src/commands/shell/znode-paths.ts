@@ -1,4 +1,4 @@
-import { connect, type GroveClient } from '@grove/client';
+import { connect, type GroveClient } from '@grove/typescript';
 import { clientOptions, type Context } from '../../client/context';
 import { chooseEndpoints } from '../../client/resolve-cluster';
 import type { Completer } from './completer';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { ErrorCode, GroveError, type Acl, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type Acl, type GroveClient } from '@grove/typescript';
 import {
   Planner,
   Transfer,

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { ErrorCode, type GroveClient } from '@grove/client';
-import { isLockName } from '@grove/lock-rules';
+import { ErrorCode, type GroveClient } from '@grove/typescript';
+import { isLockName } from '@grove/recipes/lock-rules';
 import { closeSessions, leaderEndpoint } from '../../diagnostics/close-sessions';
 import type { Context } from '../../client/context';
 import { limitsOf } from '../../client/subtree-cluster';

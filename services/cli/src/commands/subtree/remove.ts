@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError, type GroveClient } from '@grove/client';
+import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { fullPath, isReservedIn } from '../../client/chroot';
 import type { Context } from '../../client/context';
 import { deleteSubtree } from '../../client/delete-subtree';

@@ -2,9 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode, changePolicy, currentPems, examine, readPolicy, type GroveClient, type RevokedCertificate } from '@grove/client';
-import { allowsKeyUsage } from '@grove/http2';
-import { subjectOfLines } from '@grove/wire';
+import { ErrorCode, changePolicy, currentPems, examine, readPolicy, type GroveClient, type RevokedCertificate } from '@grove/typescript';
+import { allowsKeyUsage } from '@grove/platform/key-usage';
+import { subjectOfLines } from '@grove/access-policy/certificate-subject';
 import type { Context } from '../../client/context';
 import { withPolicy } from '../../client/policy-edit';
 import { CliError, hasCode } from '../../errors/cli-error';

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, writeSync } from 'node:fs';
 import { posix } from 'node:path';
-import type { Cache, Recipes } from '@grove/recipes';
+import type { Cache, Recipes } from '@grove/typescript/recipes';
 import { firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { checkPath } from '../../input/znode-path';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, watchStream, type WatchEvent, type WatchStream } from '@grove/client';
+import { ErrorCode, watchStream, type WatchEvent, type WatchStream } from '@grove/typescript';
 import { longRunningOptions, type Context } from '../../client/context';
 import { CliError, formatError, hasCode } from '../../errors/cli-error';
 import { checkPath } from '../../input/znode-path';

@@ -1,4 +1,4 @@
-import type { Stat } from '@grove/client';
+import type { Stat } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withReader, type AtOption, type ZnodeReader } from '../../client/znode-reader';
 import { checkPath } from '../../input/znode-path';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { MultiError, type MultiPart, type MultiPartResult } from '@grove/client';
+import { MultiError, type MultiPart, type MultiPartResult } from '@grove/typescript';
 import { errorName } from '@grove/wire';
 import { withClient } from '../../client/session';
 import { formatAcl, parseAcl } from '../../input/acl-text';

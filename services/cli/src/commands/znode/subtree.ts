@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/client';
+import { ErrorCode } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withClient } from '../../client/session';
 import { checkPath } from '../../input/znode-path';

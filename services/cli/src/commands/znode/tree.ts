@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import { batchesOf } from '@grove/subtree';
 import type { Context } from '../../client/context';
 import { childPages, type ListedZnode } from '../../client/child-pages';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { ErrorCode, GroveError, type CreateOptions, type GroveClient, type VersionOption } from '@grove/client';
+import { ErrorCode, GroveError, type CreateOptions, type GroveClient, type VersionOption } from '@grove/typescript';
 import type { Context } from '../../client/context';
 import { withClient } from '../../client/session';
 import { withReader, type AtOption } from '../../client/znode-reader';

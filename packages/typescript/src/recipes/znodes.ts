@@ -1,0 +1,145 @@
+import { ErrorCode, type CreateOptions, type DataInput, type GroveClient, type GroveError, type Stat } from '../index';
+import { endsSession, hasCode } from './errors';
+import { REFUSED_RETRY_MS, type Sessions } from './sessions';
+
+const REMOVAL_RETRY_MS_MIN = 250;
+const REMOVAL_RETRY_MS_MAX = 10_000;
+
+export interface Created {
+  readonly path: string;
+  readonly stat: Stat;
+}
+
+/** Waits for the retry delay of a THROTTLEDOP. Rethrows any other error. */
+export function afterThrottling(sessions: Sessions, error: unknown): Promise<void> {
+  if (!isThrottled(error)) throw error;
+  return sessions.sleep(retryDelayMs(error));
+}
+
+function isThrottled(error: unknown): error is GroveError {
+  return hasCode(error, ErrorCode.THROTTLEDOP);
+}
+
+function retryDelayMs({ retryAfterMs }: GroveError): number {
+  return Math.max(10, retryAfterMs);
+}
+
+/** Retries `operation` for as long as it fails with THROTTLEDOP. Reports the cause once, unless the delay is brief. */
+export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
+  for (let delayedMs = 0; ;) {
+    try {
+      return await operation();
+    } catch (error) {
+      if (isThrottled(error) && delayedMs < REFUSED_RETRY_MS) {
+        delayedMs += retryDelayMs(error);
+        if (delayedMs >= REFUSED_RETRY_MS) sessions.notify({ type: 'failed', path: error.path, error });
+      }
+      await afterThrottling(sessions, error);
+    }
+  }
+}
+
+/** Creates a znode. Missing parents are created as container znodes, or as persistent znodes if `options.parents` is set. */
+export async function createWithParents(
+  sessions: Sessions,
+  client: GroveClient,
+  path: string,
+  data: DataInput | null,
+  options: Pick<CreateOptions, 'ephemeral' | 'sequential' | 'parents'> = {},
+): Promise<Created> {
+  for (;;) {
+    try {
+      return await retryThrottled(sessions, () => client.create(path, data, { ...options, ...sessions.createOptions }));
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.NONODE)) throw error;
+    }
+    await createContainers(sessions, client, parentOf(path));
+  }
+}
+
+/**
+ * Creates `path` and its missing ancestors as containers. An empty container can be deleted at any time, so callers must be prepared to
+ * retry. A missing chroot is created as a persistent znode, because the client's other calls need it after the recipe has finished.
+ */
+export async function createContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+  const create = async (each: string, container: boolean): Promise<void> => {
+    try {
+      await retryThrottled(sessions, () => client.create(each, null, { container, parents: true, ...sessions.createOptions }));
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
+    }
+  };
+  if (client.chroot !== '/' && (await retryThrottled(sessions, () => isChrootMissing(client)))) await create('/', false);
+  if (path !== '/') await create(path, true);
+}
+
+async function isChrootMissing(client: GroveClient): Promise<boolean> {
+  try {
+    return (await client.unordered.exists('/')) === null;
+  } catch (error) {
+    if (hasCode(error, ErrorCode.NOAUTH)) return false;
+    throw error;
+  }
+}
+
+/**
+ * Deletes an ephemeral znode of this session, if the znode still exists. If the session is SUSPENDED, this function resolves without
+ * waiting for the response. The delete request stays queued, so the znode is deleted either after a reconnect or when the session ends.
+ */
+export function remove(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+  let stop = (): void => undefined;
+  return new Promise<void>((resolve, reject) => {
+    deleteOwn(sessions, client, path).then(resolve, reject);
+    const check = (): void => {
+      if (client.state === 'SUSPENDED') resolve();
+    };
+    stop = client.onState(check);
+    check();
+  }).finally(stop);
+}
+
+async function deleteOwn(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+  try {
+    await retryThrottled(sessions, () => client.delete(path, { asOwner: true }));
+  } catch (error) {
+    // If the session has ended, there is nothing left to do, because ephemeral znodes are deleted with their session.
+    if (hasCode(error, ErrorCode.NONODE, ErrorCode.AUTHFAILED) || endsSession(error)) return;
+    if (isTemporaryRefusal(error)) void retryRemoval(sessions, client, path);
+    throw error;
+  }
+}
+
+function isTemporaryRefusal(error: unknown): boolean {
+  return hasCode(error, ErrorCode.NOTREADONLY, ErrorCode.THROTTLEDOP);
+}
+
+/** Retries the deletion with backoff. A leftover lock node would block all later waiters for as long as its session lives. */
+async function retryRemoval(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+  for (let delayMs = REMOVAL_RETRY_MS_MIN; ; delayMs = Math.min(REMOVAL_RETRY_MS_MAX, delayMs * 2)) {
+    await sessions.sleep(delayMs);
+    try {
+      await client.delete(path, { asOwner: true });
+      return;
+    } catch (error) {
+      if (!isTemporaryRefusal(error)) return;
+    }
+  }
+}
+
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(1, path.lastIndexOf('/')));
+}
+
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+/** Validates a recipe path and returns it. Throws a TypeError if it is invalid. */
+export function checkedPath(path: string): string {
+  if (typeof path !== 'string' || !/^(\/[^/]+)+$/.test(path)) {
+    throw new TypeError(
+      `${JSON.stringify(path)} is not a valid recipe path: it must start with / and not end with /, for example /locks/report`,
+    );
+  }
+  return path;
+}
