@@ -81,10 +81,13 @@ function writeBuild(directory: string): void {
   let exitCode: number | null | undefined;
   let stopMaven: () => void;
 
+  /** The errors come first, because a summary shows only the start of a message. */
+  const failureReport = (): string => [...(output.match(/^\[ERROR\] .+/gm) ?? []), output].join('\n');
+
   /** Like `until`, but fails with Maven's output if Maven exits first. */
   const whileBuilding = <T>(description: string, probe: () => T): Promise<NonNullable<T>> =>
     until(description, 300_000, () => {
-      if (exitCode !== undefined) throw new FatalProbeError(`Maven exited before ${description}:\n${output}`);
+      if (exitCode !== undefined) throw new FatalProbeError(`Maven exited before ${description}:\n${failureReport()}`);
       return probe();
     });
 
@@ -140,7 +143,7 @@ function writeBuild(directory: string): void {
 
   test("the artifacts install and pass their own tests, the guide's programs, and programs written for the latest release", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
-    if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
+    if (exitCode !== 0) throw new Error(`Maven failed:\n${failureReport()}`);
     const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
     const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest', 'WorkQueueTest'];
     const ofStarter = ['ClientTest', 'ConfigTest', 'LeadershipTest', 'LockRegistryTest', 'PerClassExtensionTest'];

@@ -97,12 +97,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- The tests mostly wait for timeouts. -->
+            <!-- The tests mostly wait. More of them would starve each other while their replicas start. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 3
             </configurationParameters>
           </properties>
         </configuration>

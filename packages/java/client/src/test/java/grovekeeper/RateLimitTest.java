@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
+/** The readers keep the cores busy, while a short session needs timely renewals. */
+@Isolated
 class RateLimitTest {
     @RegisterExtension
     static final GroveExtension replica = new GroveExtension(new GroveOptions()
