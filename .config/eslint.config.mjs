@@ -5,6 +5,7 @@
 import { createRequire } from 'node:module';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
+import currentLanguage from './eslint-current-language.mjs';
 import fastApi from './eslint-fast-api.mjs';
 import fileName from './eslint-file-name.mjs';
 
@@ -17,7 +18,7 @@ export default tseslint.config(
   { ignores: ['**/node_modules/**', '**/dist/**', '.grove/**', 'coverage/**', 'packages/wire/src/generated/**'] },
   {
     linterOptions: { reportUnusedDisableDirectives: 'error' },
-    plugins: { grove: { rules: { 'file-name': fileName, 'fast-api': fastApi } } },
+    plugins: { grove: { rules: { 'file-name': fileName, 'fast-api': fastApi, 'current-language': currentLanguage } } },
     rules: { 'grove/file-name': 'error' },
   },
   js.configs.recommended,
@@ -27,11 +28,14 @@ export default tseslint.config(
     languageOptions: { parserOptions: { project: [tsconfig], tsconfigRootDir: `${import.meta.dirname}/..` } },
     rules: {
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
+      'grove/current-language': 'error',
       'no-duplicate-imports': 'error',
       '@typescript-eslint/no-non-null-assertion': 'error',
       '@typescript-eslint/no-explicit-any': 'error',
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+      // The rule forbids `Promise.withResolvers<void>()`.
+      '@typescript-eslint/no-invalid-void-type': 'off',
       // Messages often interpolate numbers.
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true, allowNullish: true }],
       // Allows short callbacks such as `() => counter.inc()`.
@@ -59,6 +63,11 @@ export default tseslint.config(
   {
     files: ['packages/console/page/**'],
     languageOptions: { parserOptions: { project: ['packages/console/page/tsconfig.json'] } },
+  },
+  {
+    // The oldest supported browsers lack these features, and the recorded programs of a release do not change.
+    files: ['packages/{console/page,diagnosis,subtree}/**', 'test/compat/*[0-9]*/**'],
+    rules: { 'grove/current-language': 'off' },
   },
   {
     files: [...purePackages.map((name) => `packages/${name}/src/**/*.ts`), pureClientFiles],

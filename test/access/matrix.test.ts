@@ -131,7 +131,7 @@ describe.each(Object.entries(protocolClients))('over %s', (protocol, open) => {
       }
       if (peerStatus !== 'team') return;
       const [children, count] = await protocolClient.list('/m');
-      expect([[...children].sort(), count]).toEqual([visibleAreas, visibleAreas.length]);
+      expect([children.toSorted(), count]).toEqual([visibleAreas, visibleAreas.length]);
     } finally {
       await protocolClient.close();
     }

@@ -12,9 +12,8 @@ export async function withBackgroundLoad(
   generator: GeneratorOptions,
   body: (during: MeasureDuring) => Promise<void>,
 ): Promise<void> {
-  let onStarted: (send: (command: GeneratorCommand) => void) => void = () => undefined;
   let onMeasured: (result: LoadResult) => void = () => undefined;
-  const started = new Promise<(command: GeneratorCommand) => void>((resolve) => (onStarted = resolve));
+  const { promise: started, resolve: onStarted } = Promise.withResolvers<(command: GeneratorCommand) => void>();
   const running = runJob({ type: 'intervals', protocol, endpoints, entry, workload }, generator, (report, send) => {
     if (report.type === 'measuring') onStarted(send);
     if (report.type === 'measured') onMeasured(report.result);

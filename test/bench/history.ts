@@ -32,35 +32,31 @@ export const historySuite: Suite = {
       await prepare(target, DATA_BYTES, generator);
       const fill = { protocol: 'grove', endpoints, root: '/fill', perParent: 1_000, dataBytes: DATA_BYTES } as const;
       await resultOf('filled', { type: 'fill', ...fill, from: 0, to: znodes }, generator);
-      const client = await connect({ endpoints: [...endpoints], auth: [{ scheme: 'digest', credential: PASSWORD }] });
-      try {
-        context.log(`created ${znodes} znodes`);
-        await createQueues(client, queues);
-        const expected = await contentOf(client);
-        await withBackgroundLoad(target, BACKGROUND_LOAD, generator, async (during) => {
-          for (let done = 0; done < writes;) done += (await during(() => pause(ALONE_MS))).operations;
-          const command = async (name: string, ...args: readonly string[]): Promise<void> => {
-            const baseline = await during(() => pause(ALONE_MS));
-            const { durationMs, p99Ms } = await during(() => grove(args, endpoints));
-            figures.record(name, 'grove', 'time', 's', durationMs / 1_000);
-            figures.note(name, 'grove', 'writes before', 'op/s', (1_000 * baseline.operations) / baseline.durationMs);
-            figures.note(name, 'grove', 'p99 before', 'ms', baseline.p99Ms);
-            figures.record(name, 'grove', 'p99 over p99 before', 'x', p99Ms / baseline.p99Ms);
-          };
-          for (let round = 0; round < (context.rounds ?? ROUNDS); round += 1) {
-            const path = znodePaths(DATA_BYTES).paths[round] ?? '';
-            await command('log, newest changes', 'log', path);
-            const since = String((await client.sync()).zxid - writes);
-            await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', since);
-            const { zxid } = await client.sync();
-            await grove(['rm', '-r', '/queues'], endpoints);
-            await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
-            deepStrictEqual(await contentOf(client), expected);
-          }
-        });
-      } finally {
-        await client.close();
-      }
+      await using client = await connect({ endpoints: [...endpoints], auth: [{ scheme: 'digest', credential: PASSWORD }] });
+      context.log(`created ${znodes} znodes`);
+      await createQueues(client, queues);
+      const expected = await contentOf(client);
+      await withBackgroundLoad(target, BACKGROUND_LOAD, generator, async (during) => {
+        for (let done = 0; done < writes;) done += (await during(() => pause(ALONE_MS))).operations;
+        const command = async (name: string, ...args: readonly string[]): Promise<void> => {
+          const baseline = await during(() => pause(ALONE_MS));
+          const { durationMs, p99Ms } = await during(() => grove(args, endpoints));
+          figures.record(name, 'grove', 'time', 's', durationMs / 1_000);
+          figures.note(name, 'grove', 'writes before', 'op/s', (1_000 * baseline.operations) / baseline.durationMs);
+          figures.note(name, 'grove', 'p99 before', 'ms', baseline.p99Ms);
+          figures.record(name, 'grove', 'p99 over p99 before', 'x', p99Ms / baseline.p99Ms);
+        };
+        for (let round = 0; round < (context.rounds ?? ROUNDS); round += 1) {
+          const path = znodePaths(DATA_BYTES).paths[round] ?? '';
+          await command('log, newest changes', 'log', path);
+          const since = String((await client.sync()).zxid - writes);
+          await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', since);
+          const { zxid } = await client.sync();
+          await grove(['rm', '-r', '/queues'], endpoints);
+          await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
+          deepStrictEqual(await contentOf(client), expected);
+        }
+      });
     });
     return figures.rows();
   },
@@ -83,7 +79,7 @@ async function createQueues(client: GroveClient, queues: number): Promise<void> 
 async function contentOf(client: GroveClient, path = '/queues'): Promise<unknown> {
   if (path === '/queues') await client.sync();
   const [{ data, stat }, { acl }] = await Promise.all([client.getData(path), client.getAcl(path)]);
-  const names = stat.numChildren === 0 ? [] : [...(await client.getChildren(path)).children].sort();
+  const names = stat.numChildren === 0 ? [] : (await client.getChildren(path)).children.toSorted();
   const children = await Promise.all(names.map((name) => contentOf(client, `${path}/${name}`)));
   return { path, data: Buffer.from(data).toString(), acl, cversion: stat.cversion, children };
 }

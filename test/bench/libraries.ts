@@ -90,7 +90,7 @@ export const librariesSuite: Suite = {
         for (let round = isIdle(workload) ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
           const results = new Map<string, number[]>();
           // The order alternates, so that a drift in the machine's speed favours no library.
-          for (const library of round % 2 === 0 ? own : [...own].reverse()) results.set(library.name, await run(library, workload));
+          for (const library of round % 2 === 0 ? own : own.toReversed()) results.set(library.name, await run(library, workload));
           if (round >= 0) for (const library of own) record(figures, workload, library, results);
         }
       }

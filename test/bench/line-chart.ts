@@ -42,7 +42,7 @@ export function lineChart({ lines, tick, suffix, marks }: LineChart): string[] {
   lines.forEach((line, at) => {
     const style = `stroke="${line.colour}" stroke-width="2" fill="none"${line.isDashed ? ' stroke-dasharray="6 3"' : ''}`;
     const y = PLOT.top + at * LINE;
-    const sorted = [...line.points].sort((one, other) => one.x - other.x);
+    const sorted = line.points.toSorted((one, other) => one.x - other.x);
     parts.push(`<path d="M${sorted.map((point) => `${xOf(point.x)} ${yOf(point.y)}`).join('L')}" ${style}/>`);
     parts.push(`<path d="M${LEGEND_LEFT} ${y}h24" ${style}/>`, text(LEGEND_LEFT + 30, y + 4, line.label));
   });

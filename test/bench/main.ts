@@ -1,9 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { chart } from './chart';
-import { buildUnaryGenerator } from './load/build-unary-generator';
 import { readOptions, UsageError, type BenchOptions } from './options';
 import { mergeRows, readRows, table, type Row } from './report';
 import type { SuiteContext } from './suite';
+import { buildGoProgram } from './load/build-go-program';
+
+/**
+ * Builds the Go load generator. If the build fails, logs the reason and returns null, and the caller uses the Node load generator instead.
+ */
+function buildUnaryGenerator(log: (line: string) => void): string | null {
+  log('unary generator: building with go build (the first build takes about a minute)');
+  const built = buildGoProgram('load/unary-generator');
+  if ('program' in built) return built.program;
+  log(`unary generator: ${built.missing}; using the Node generator, which may be the bottleneck`);
+  return null;
+}
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;

@@ -145,8 +145,7 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
   let faultMs = 0;
   let inForceMs = 0;
   let accepted: readonly ProbedWrite[] = [];
-  let recovered: () => void = () => undefined;
-  const recovery = new Promise<void>((resolve) => (recovered = resolve));
+  const { promise: recovery, resolve: recovered } = Promise.withResolvers<void>();
   let failed: (error: unknown) => void = () => undefined;
   const failure = new Promise<never>((_, reject) => (failed = reject));
   const disturb = async (sendCommand: (word: 'next' | 'stop') => void): Promise<void> => {

@@ -7,7 +7,7 @@ export interface Spread {
 
 /** @throws RangeError if `values` is empty. */
 export function spread(values: readonly number[]): Spread {
-  const sorted = [...values].sort((a, b) => a - b);
+  const sorted = values.toSorted((a, b) => a - b);
   const min = sorted[0];
   const max = sorted[sorted.length - 1];
   const upper = sorted[Math.floor(sorted.length / 2)];
@@ -20,7 +20,7 @@ export function spread(values: readonly number[]): Spread {
 
 /** Returns the smallest value that is not exceeded by at least `share` of the values. @throws RangeError if `values` is empty. */
 export function percentile(values: readonly number[], share: number): number {
-  const value = [...values].sort((a, b) => a - b)[Math.max(0, Math.ceil(values.length * share) - 1)];
+  const value = values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(values.length * share) - 1)];
   if (value === undefined) throw new RangeError('no values');
   return value;
 }

@@ -112,7 +112,7 @@ function secondsOf(steps: readonly number[]): number[] {
 }
 
 function sorted(values: readonly number[]): number[] {
-  return [...values].sort((a, b) => a - b);
+  return values.toSorted((a, b) => a - b);
 }
 
 /** Returns the quantile `share` (0 to 1) of `values`, which must be sorted in ascending order. */

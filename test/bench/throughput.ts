@@ -94,7 +94,7 @@ export function measureInTurn(
       for (let round = 1; round <= rounds; round++) {
         // Reverse the order every other round. Each target leaves dirty pages that slow down the next target, so a fixed order would always
         // penalize the same target.
-        for (const target of round % 2 === 1 ? running : [...running].reverse()) {
+        for (const target of round % 2 === 1 ? running : running.toReversed()) {
           figures.round = round;
           try {
             const measurement = await measure(one, target, optionsOf(target), generator);

@@ -41,7 +41,7 @@ async function inTurn(targets: readonly RunningTarget[], figures: Figures, conte
   for (const reads of READS.filter(({ name }) => name.includes(context.only))) {
     for (let round = 0; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
       figures.round = round;
-      for (const target of round % 2 === 0 ? targets : [...targets].reverse()) {
+      for (const target of round % 2 === 0 ? targets : targets.toReversed()) {
         const { load, loopCpuMs } = await measure(
           reads,
           target,

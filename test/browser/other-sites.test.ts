@@ -41,16 +41,12 @@ describeInBrowser('a cross-site page', () => {
 
   /** Runs a script on the page at `url`, and asserts that the znode is unchanged afterwards. */
   async function seenFrom(url: string, script: string): Promise<string> {
-    const page = await person.newPage();
-    try {
-      await page.goto(url);
-      const seen = String(await page.evaluate(script));
-      const { data, stat } = await client.getData('/kept');
-      expect([data.toString(), stat.version]).toEqual(['secret', 0]);
-      return seen;
-    } finally {
-      await page.close();
-    }
+    await using page = await person.newPage();
+    await page.goto(url);
+    const seen = String(await page.evaluate(script));
+    const { data, stat } = await client.getData('/kept');
+    expect([data.toString(), stat.version]).toEqual(['secret', 0]);
+    return seen;
   }
   const otherSite = (): string => `http://127.0.0.1:${(site.address() as AddressInfo).port}/`;
   const fetched = (target: string, options: object): string =>

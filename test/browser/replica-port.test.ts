@@ -52,13 +52,9 @@ describeInBrowser("a page that calls a replica's client port", () => {
 
   /** Runs a script on a page at `from` and returns its result. */
   async function seen(from: string, script: string): Promise<string> {
-    const page = await browser.newPage();
-    try {
-      await page.goto(from);
-      return String(await page.evaluate(script));
-    } finally {
-      await page.close();
-    }
+    await using page = await browser.newPage();
+    await page.goto(from);
+    return String(await page.evaluate(script));
   }
 
   const fetched = (host: string, method: string, body: string, options: object): string =>

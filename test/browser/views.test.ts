@@ -4,7 +4,6 @@ import { GroveCluster } from '../cluster/grove-cluster';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { describeInBrowser, startHeadlessShell } from './chromium';
-import { cutOffText } from './cut-off';
 import { hideLoadWarnings } from './machine-load';
 import { RunningConsole } from './running-console';
 
@@ -158,7 +157,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       const paths = Array.from({ length: 1_000 }, (_, at) => `/jobs/job-${at}`);
       const options = { ephemeral: true, sequential: true, parents: true };
       await many.client.create('/jobs', '');
-      await Promise.all([...paths].reverse().map((path) => many.client.create(`${path}/lock-`, 'runner', options)));
+      await Promise.all(paths.toReversed().map((path) => many.client.create(`${path}/lock-`, 'runner', options)));
       const requests: string[] = [];
       page.on('request', (request) => requests.push(request.postData() ?? ''));
       await goTo('#/locks/jobs');
@@ -471,3 +470,11 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
     minutes,
   );
 });
+
+/** Returns the text of the table cells that extend beyond the window or hide some of their content, and `main` if it scrolls sideways. */
+function cutOffText(page: Page): Promise<readonly string[]> {
+  return page.evaluate(`[...document.querySelectorAll('main, .table-frame, .long-table, table:not(.cards) th, tbody th, td')]
+    .filter((each) => each.getBoundingClientRect().right > innerWidth + 1 || each.scrollWidth > each.clientWidth + 1 ||
+      (each.matches('td') && each.scrollHeight > each.clientHeight + 1))
+    .map((each) => each.matches('th, td') ? each.textContent : each.className || each.localName)`);
+}

@@ -130,7 +130,7 @@ function undoOverwrites(file: string, overwritten: SyncedState['overwritten']): 
   if (overwritten.length === 0) return 0;
   const descriptor = openSync(file, 'r+');
   let count = 0;
-  for (const { offset, bytes } of [...overwritten].reverse()) count += writeSync(descriptor, bytes, 0, bytes.length, offset);
+  for (const { offset, bytes } of overwritten.toReversed()) count += writeSync(descriptor, bytes, 0, bytes.length, offset);
   closeSync(descriptor);
   return count;
 }

@@ -214,6 +214,6 @@ test('only writes take a sequence number', () => {
 });
 
 test('covers every operation of the protocol', () => {
-  expect([...operations].sort()).toEqual(Object.keys(OperationField).sort());
+  expect(operations.toSorted()).toEqual(Object.keys(OperationField).sort());
   expect(Object.keys(requestErrors).sort()).toEqual(Object.keys(OperationField).sort());
 });

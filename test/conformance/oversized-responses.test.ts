@@ -67,7 +67,7 @@ describe.each(callTypes)('%s', (callType) => {
       names.push(...page.children);
       pageToken = Uint8Array.from(page.nextPageToken ?? []);
     } while (pageToken.length > 0);
-    expect(names.sort()).toEqual([...longNames].sort());
+    expect(names.sort()).toEqual(longNames.toSorted());
   });
 
   test('a listing narrowed by a prefix or path succeeds', () => {

@@ -75,7 +75,7 @@ withPromtool(
       const recorded = new RecordedSeries(cluster, RULES);
       await recorded.scrape(4);
       // Restart in StatefulSet order: highest ordinal first, each after the previous pod is ready.
-      for (const id of [...cluster.ids].reverse()) {
+      for (const id of cluster.ids.toReversed()) {
         await cluster.stopReplica(id);
         await recorded.scrape(2);
         cluster.startReplica(id);

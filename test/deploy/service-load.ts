@@ -72,8 +72,7 @@ export class ServiceLoad {
   private clientOf(turn: number): UnaryClient | null {
     const ordinal = this.ready[turn % this.ready.length];
     if (ordinal === undefined) return null;
-    const client = this.clients.get(ordinal) ?? new UnaryClient(this.set.endpoint(ordinal));
-    this.clients.set(ordinal, client);
+    const client = this.clients.getOrInsertComputed(ordinal, () => new UnaryClient(this.set.endpoint(ordinal)));
     return client;
   }
 }

@@ -106,7 +106,7 @@ export class LockWorkload {
     const { environment, monitor } = this;
     const { client } = environment.operator;
     const { children } = await client.getChildren(LOCK_PATH);
-    const names = [...children].sort((a, b) => a.slice(-10).localeCompare(b.slice(-10)));
+    const names = children.toSorted((a, b) => a.slice(-10).localeCompare(b.slice(-10)));
     if (names.length === 0) return;
     const znode = `${LOCK_PATH}/${pick(environment, environment.random() < 0.7 ? names.slice(0, 1) : names)}`;
     const { stat } = await client.getData(znode);

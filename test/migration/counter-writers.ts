@@ -38,7 +38,7 @@ export class CounterWriters {
 
   /** Throws unless all acknowledged writes form one history. A lost write, or a write in a second copy, repeats a version. */
   check(): void {
-    const ordered = [...this.acknowledgements].sort((one, other) => one.version - other.version);
+    const ordered = this.acknowledgements.toSorted((one, other) => one.version - other.version);
     let latestSentMs = 0;
     for (const [at, write] of ordered.entries()) {
       const previous = ordered[at - 1];

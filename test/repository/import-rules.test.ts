@@ -229,7 +229,7 @@ function lintRulesBrokenBy(texts: readonly { readonly path: string; readonly tex
   const script = `
     const { ESLint } = require('eslint');
     const tseslint = require('typescript-eslint');
-    const withoutTypes = [tseslint.configs.disableTypeChecked, { rules: { 'grove/fast-api': 'off' } }];
+    const withoutTypes = [tseslint.configs.disableTypeChecked, { rules: { 'grove/fast-api': 'off', 'grove/current-language': 'off' } }];
     const linter = new ESLint({ overrideConfigFile: '.config/eslint.config.mjs', overrideConfig: withoutTypes });
     const lint = async ({ path, text }) =>
       (await linter.lintText(text, { filePath: path })).flatMap((result) => result.messages.map((message) => message.ruleId ?? message.message));

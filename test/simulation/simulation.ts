@@ -19,7 +19,6 @@ import { EarlyCommitRule } from './invariants/early-commit-rule';
 import { ElectionSafety } from './invariants/election-safety';
 import { checkFinalState, readFinalState, type FinalState } from './invariants/final-state';
 import { LeaderCompleteness } from './invariants/leader-completeness';
-import { checkLogGrowth } from './invariants/log-growth';
 import { LogMatching } from './invariants/log-matching';
 import { checkMembershipAnswers } from './invariants/membership-answers';
 import { MembershipRules } from './invariants/membership-rules';
@@ -62,8 +61,16 @@ import { Trace } from './trace';
 import { Upgrades } from './faults/upgrades';
 import type { ClientListener } from './clients/client-listener';
 import { Clients } from './clients/clients';
-import type { Violation } from './violation';
+import type { Violation, Report } from './violation';
 import { stepClock } from './faults/wrong-clock';
+
+/** Maximum log length: about ten times the number of entries that clients submit in a run, including retries. */
+const ENTRIES_MAX = 8_000;
+
+/** Checks that the log does not grow without bound, for example because of a retry loop. */
+function checkLogGrowth(entries: number, report: Report): void {
+  if (entries > ENTRIES_MAX) report('log growth', `the log has ${entries} entries, far more than the clients submitted`);
+}
 
 /** No faults are injected during this initial period, while the cluster bootstraps. */
 const BOOTSTRAP_MS = 1_500;

@@ -63,9 +63,7 @@ export class Measurements {
           const value = values.get(metric);
           if (value === undefined) throw new Error(`replica ${id} does not export ${metric}`);
           const key = `${id} ${name}`;
-          const all = this.samples.get(key) ?? [];
-          all.push({ atSeconds, value });
-          this.samples.set(key, all);
+          this.samples.getOrInsert(key, []).push({ atSeconds, value });
         }
         for (const metric of TOTALS) this.totals.set(`${id} ${metric}`, values.get(metric) ?? 0);
       }),

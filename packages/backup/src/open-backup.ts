@@ -88,12 +88,8 @@ interface StoredChunk {
 }
 
 async function withFile<T>(file: string, work: (handle: FileHandle) => Promise<T>): Promise<T> {
-  const handle = await open(file, 'r');
-  try {
-    return await work(handle);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  return await work(handle);
 }
 
 /** Reads `length` bytes at `position`, or fewer if the file ends first. */
@@ -149,32 +145,28 @@ export function verifiedHeader(file: string, line: Buffer, first: FirstLine, tex
 /** Verifies each chunk and yields it without decompressing it. After the last chunk, verifies the checksum of the entire file. */
 async function* storedChunks(stored: ChunkRegion): AsyncGenerator<StoredChunk> {
   const { file, start, lastStart } = stored;
-  const handle = await open(file, 'r');
-  try {
-    let crc = crc32(await readAt(handle, 0, start));
-    let chunks = 0;
-    let bytes = 0;
-    for (let at = start; at < lastStart; chunks += 1) {
-      const damaged = (): BackupError =>
-        new BackupError(file, `is corrupted: checksum mismatch in chunk ${chunks + 1} of ${stored.chunks}, at byte ${at}`);
-      const headBytes = await readAt(handle, at, CHUNK_HEAD_BYTES);
-      const head = headBytes.length < CHUNK_HEAD_BYTES ? null : parseChunkHead(headBytes);
-      if (head === null || at + CHUNK_HEAD_BYTES + head.storedBytes > lastStart) throw damaged();
-      const payload = await readAt(handle, at + CHUNK_HEAD_BYTES, head.storedBytes);
-      if (!isChunkIntact(headBytes, head, payload)) throw damaged();
-      crc = crc32(payload, crc32(headBytes, crc));
-      bytes += head.bytes;
-      yield { at, head, payload };
-      at += CHUNK_HEAD_BYTES + head.storedBytes;
-    }
-    if (chunks !== stored.chunks || bytes !== stored.bytes || !stored.isIntact(crc)) {
-      throw new BackupError(
-        file,
-        `is corrupted: its contents do not match the totals or checksum in its last line, at byte ${lastStart} (expected ${stored.chunks} chunks with ${stored.bytes} bytes, found ${chunks} with ${bytes})`,
-      );
-    }
-  } finally {
-    await handle.close();
+  await using handle = await open(file, 'r');
+  let crc = crc32(await readAt(handle, 0, start));
+  let chunks = 0;
+  let bytes = 0;
+  for (let at = start; at < lastStart; chunks += 1) {
+    const damaged = (): BackupError =>
+      new BackupError(file, `is corrupted: checksum mismatch in chunk ${chunks + 1} of ${stored.chunks}, at byte ${at}`);
+    const headBytes = await readAt(handle, at, CHUNK_HEAD_BYTES);
+    const head = headBytes.length < CHUNK_HEAD_BYTES ? null : parseChunkHead(headBytes);
+    if (head === null || at + CHUNK_HEAD_BYTES + head.storedBytes > lastStart) throw damaged();
+    const payload = await readAt(handle, at + CHUNK_HEAD_BYTES, head.storedBytes);
+    if (!isChunkIntact(headBytes, head, payload)) throw damaged();
+    crc = crc32(payload, crc32(headBytes, crc));
+    bytes += head.bytes;
+    yield { at, head, payload };
+    at += CHUNK_HEAD_BYTES + head.storedBytes;
+  }
+  if (chunks !== stored.chunks || bytes !== stored.bytes || !stored.isIntact(crc)) {
+    throw new BackupError(
+      file,
+      `is corrupted: its contents do not match the totals or checksum in its last line, at byte ${lastStart} (expected ${stored.chunks} chunks with ${stored.bytes} bytes, found ${chunks} with ${bytes})`,
+    );
   }
 }
 

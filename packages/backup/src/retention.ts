@@ -84,7 +84,7 @@ export async function keepNewest(directory: string, keep: number, of: BackupOrig
  * cluster with the same name, and is sorted as the oldest.
  */
 function newestFirst(found: readonly BackupFile[], justSaved: string | undefined): BackupFile[] {
-  const sorted = [...found].sort(
+  const sorted = found.toSorted(
     ({ backup: one }, { backup: other }) => other.header.zxid - one.header.zxid || other.header.savedMs - one.header.savedMs,
   );
   const current = sorted.find(({ name }) => name === justSaved);

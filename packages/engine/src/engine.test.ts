@@ -104,7 +104,7 @@ describe('a cluster of engines', () => {
     const read = client.answers.flatMap(({ result }) => (result?.type === 'getData' ? [String.fromCharCode(...result.data)] : []));
     expect(read).toEqual(Array.from({ length: 50 }, (_, at) => String(at + 1)));
     const zxids = client.answers.map(({ zxid }) => zxid);
-    expect([...zxids].sort((a, b) => a - b)).toEqual(zxids);
+    expect(zxids.toSorted((a, b) => a - b)).toEqual(zxids);
   });
 
   test.each([

@@ -30,7 +30,7 @@ export async function loadNewestSnapshot(ranked: readonly ReadableSource[], opti
   const incomplete: MigrationError[] = [];
   for (const source of ranked) {
     const { server, view } = source;
-    for (const file of [...view.snapshots].reverse()) {
+    for (const file of view.snapshots.toReversed()) {
       const result = await loadSnapshot(source, file, options).catch((error: unknown) => {
         // A new leader rewrites its newest snapshot in place, which looks like damage to a concurrent reader.
         if (error instanceof MigrationError && error.code === 'damaged') return loadSnapshot(source, file, options);

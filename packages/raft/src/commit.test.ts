@@ -146,7 +146,7 @@ describe('commit', () => {
     };
     for (let count = 0; count < 20; count++) cluster.propose(`number ${count}`, 1, 1 + (count % 3));
     cluster.settle();
-    expect(reported).toEqual([...reported].sort((a, b) => a - b));
+    expect(reported).toEqual(reported.toSorted((a, b) => a - b));
     expect(new Set(reported).size).toBe(reported.length);
     expect(reported[reported.length - 1]).toBe(cluster.at(1).raft.lastIndex);
   });

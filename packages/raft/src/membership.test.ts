@@ -157,7 +157,7 @@ describe('membership', () => {
     };
     cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
     cluster.settle();
-    expect([...reported].sort()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
+    expect(reported.toSorted()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
   });
 
   it('S21 lets a removed leader lead until the removal is committed, then step down (§4.2.2)', () => {

@@ -32,7 +32,7 @@ export class SkippedRanges implements LogDistances {
 
   indexBefore(index: number, entries: number): number {
     let result = index - entries;
-    for (const { firstIndex, lastIndex } of [...this.ranges].reverse()) {
+    for (const { firstIndex, lastIndex } of this.ranges.toReversed()) {
       if (firstIndex <= index && result < lastIndex) result -= Math.min(index, lastIndex) - firstIndex;
     }
     return result;

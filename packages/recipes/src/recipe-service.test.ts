@@ -305,7 +305,7 @@ describe('FollowHolders', () => {
     expect(lists.at(-1)).toMatchObject({ count: 20 });
     expect(lists.length).toBeLessThan(10);
     const tokens = lists.at(-1)?.holders.map(({ token }) => token) ?? [];
-    expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
+    expect(tokens).toEqual(tokens.toSorted((a, b) => a - b));
     const before = lists.length;
     for (let at = 0; at < 12; at += 1) {
       for (let x = 0; x < 20; x += 1) world.hold(1, { id: idOf(`x${x}`), kind: 'instance' });

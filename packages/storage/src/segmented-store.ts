@@ -62,7 +62,7 @@ export class SegmentedStore implements KeyValueStore {
     options: SegmentOptions,
     done: (error: Error | null, store: SegmentedStore | null) => void,
   ): void {
-    const numbers = [...directory.numbers].sort((a, b) => a - b);
+    const numbers = directory.numbers.toSorted((a, b) => a - b);
     const tryLast = (): void => {
       const number = numbers.pop();
       if (number === undefined) return done(null, new SegmentedStore(first, directory, options, FIRST_SEGMENT, first, []));

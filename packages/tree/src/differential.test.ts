@@ -121,7 +121,7 @@ class Comparison {
     }
     for (const sessionId of reference.sessions.keys()) {
       const { result } = reader.read({ type: 'getEphemerals', prefix: '' }, { sessionId, identities: [] });
-      expect(result?.type === 'getEphemerals' ? [...result.paths].sort() : null).toEqual(reference.ephemerals(sessionId).sort());
+      expect(result?.type === 'getEphemerals' ? result.paths.toSorted() : null).toEqual(reference.ephemerals(sessionId).sort());
     }
     expect(
       reader

@@ -20,12 +20,8 @@ afterEach(() => {
 });
 
 async function withClient(work: (client: GroveClient) => Promise<void>): Promise<void> {
-  const client = await connect({ endpoints: [endpoint] });
-  try {
-    await work(client);
-  } finally {
-    await client.close();
-  }
+  await using client = await connect({ endpoints: [endpoint] });
+  await work(client);
 }
 
 describe('the client over gRPC', () => {

@@ -117,8 +117,8 @@ describe('grove backup save', () => {
 
   test('leaves no file behind after Ctrl-C', async () => {
     fixture.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
-    let interrupt = (): void => {};
-    const saving = backup(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
+    const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
+    const saving = backup(['save', file], { interrupted });
     while (readdirSync(fixture.directory).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     interrupt();
     expect(await saving).toMatchObject({ code: 130, out: '' });

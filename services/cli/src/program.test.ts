@@ -105,8 +105,7 @@ describe('subcommands', () => {
   });
 
   test('watch prints events and exits cleanly on Ctrl-C', async () => {
-    let interrupt = (): void => {};
-    const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
+    const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
     const watching = grove(['watch', '-r', '/w'], { interrupted, onOutput: interrupt });
     while (server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     server.sendWatchResponse([{ type: 'dataChanged', path: '/w/x', zxid: 30, cursor: Uint8Array.of(1) }], 30, Uint8Array.of(1));
@@ -128,8 +127,7 @@ describe('subcommands', () => {
   });
 
   test('create --ephemeral keeps the znode until Ctrl-C', async () => {
-    let interrupt = (): void => {};
-    const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
+    const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
     let hasPrinted = false;
     const isHeld = (): boolean => hasPrinted && server.znodes.has('/e');
     const holding = grove(['create', '-e', '/e'], { interrupted, onOutput: () => (hasPrinted = true) });

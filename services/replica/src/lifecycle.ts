@@ -36,7 +36,6 @@ import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './health/readiness';
 import { markActive, runEvery } from './process/poll-timer';
 import { takeRequestCounts } from './telemetry/request-counts';
-import { slowRequestFields } from './telemetry/slow-request-fields';
 import { gauges, statusReport } from './health/status-report';
 import { TraceExporter } from './telemetry/trace-export';
 import type { Core, FeaturePorts, ListeningPorts, Orchestrator, ReplicaFeature } from './feature-hooks';
@@ -275,7 +274,7 @@ export class Replica {
     if (this.served) await pause(shutdownPauseMs);
     await waitUntilSpare();
     this.traces?.stop();
-    const features = [...this.features].reverse();
+    const features = this.features.toReversed();
     for (const feature of features) feature.beforeDrain?.();
     const drainMs = Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2);
     const drainEndMs = this.clock.nowMs() + drainMs;
@@ -447,4 +446,19 @@ export class Replica {
     this.stopReadinessPolls();
     this.stopReadinessPolls = runEvery(readinessEveryMs, () => this.updateReadiness());
   }
+}
+
+/** Returns the log fields for a slow request, with one field per phase, in whole milliseconds. */
+function slowRequestFields(request: SlowRequest): Record<string, string | number> {
+  const { operation, path, sessionId, address, ms, parts, diskMs, suppressedCount } = request;
+  return {
+    operation,
+    path,
+    session: sessionId,
+    client: address,
+    ms: Math.round(ms),
+    ...Object.fromEntries(parts.map((part) => [`${part.name}Ms`, Math.round(part.ms)])),
+    ...(diskMs !== null && { diskMs: Math.round(diskMs) }),
+    ...(suppressedCount > 0 && { untold: suppressedCount }),
+  };
 }

@@ -1,3 +1,4 @@
+import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { isolateLookups } from '@grove/platform/system-lookup';
 import { createLogger, type Logger, type ProcessLogger } from './telemetry';
@@ -6,16 +7,16 @@ import { logMisdirectedClients } from './connections/misdirected-clients';
 import { dataDirectoryWarnings, isDataDirectory } from './configuration/data-directory-warnings';
 import type { Stores } from './disk/stores';
 import { Replica, type ReplicaDeps } from './lifecycle';
-import { checkPorts } from './port-check';
 import { tolerateClosedTerminal } from './process/closed-terminal';
 import { exitNow } from './process/exit-now';
 import { listenRefusal } from './health/exposure';
-import { isLoopback } from './configuration/listen-host';
+import { isLoopback, usableHost } from './configuration/listen-host';
 import { logConnectionCap, openFiles } from './connections/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
 import { explainStartupError } from './process/startup-errors';
 import { STOP_SIGNALS, stopRequestHandler } from './process/stop-signals';
 import { version } from './version';
+import { listenOn } from './connections/listen-on';
 
 /**
  * Runs a replica in this process: reads the configuration, starts the replica, and shuts down gracefully on a signal. The stores open
@@ -102,4 +103,19 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: ProcessLogge
   for (const signal of STOP_SIGNALS) process.on(signal, () => request(signal));
   // Shut down if the supervisor exits, because nothing else would stop this process.
   if (process.connected) process.once('disconnect', () => request('supervisor disconnect'));
+}
+
+/**
+ * Rejects if a port that the replica binds at startup is unavailable. A new replica calls this before it stores anything, because it would
+ * otherwise bootstrap a cluster with the wrong port, and exit before it has set the feature level and the cluster ID.
+ */
+async function checkPorts({ listenHost, peerPort, clientPort, zooKeeper }: Configuration): Promise<void> {
+  const host = await usableHost(listenHost);
+  const zooKeeperPorts = zooKeeper.isOn && !zooKeeper.awaitsMigration ? [zooKeeper.port, zooKeeper.tlsPort, zooKeeper.adminPort] : [];
+  for (const port of [peerPort, clientPort, ...zooKeeperPorts]) {
+    if (port === null || port === 0) continue;
+    const server = createServer((socket) => socket.destroy());
+    await listenOn(server, host, port);
+    await new Promise((closed) => server.close(closed));
+  }
 }

@@ -102,9 +102,7 @@ export class PacedLoad {
     const [operation = '', session, ms] = line.split(' ');
     if (operation === 'ready') this.isConnected = true;
     if (!this.inFlight.delete(`${operation} ${session}`)) return;
-    const values = this.latencies.get(operation) ?? [];
-    values.push(Number(ms));
-    this.latencies.set(operation, values);
+    this.latencies.getOrInsert(operation, []).push(Number(ms));
   }
 
   private throwIfFailed(): void {

@@ -19,7 +19,7 @@ export type Runs = Record<'fixed' | 'usual' | 'large', Sample[]>;
  */
 export function growthOf(runs: Runs, isPerItem: boolean): { usual: number; large: number; growth: number } {
   const cheapest = (samples: Sample[]): Sample =>
-    [...samples].sort((one, other) => one.total / one.units - other.total / other.units)[0] ?? { total: 0, units: 0, resolution: 0 };
+    samples.toSorted((one, other) => one.total / one.units - other.total / other.units)[0] ?? { total: 0, units: 0, resolution: 0 };
   const fixed = cheapest(runs.fixed);
   const perUnit = ({ total, units, resolution }: Sample): { cost: number; noise: number } => {
     const added = isPerItem ? units - fixed.units : units;

@@ -15,7 +15,7 @@ export function alternate(job: AlternateJob, report: (message: JobReport) => voi
       for (let round = -Math.ceil(WARM_UP_MS / (2 * job.turnMs)); round < job.rounds; round++) {
         if (round === 0) report({ type: 'measuring' });
         const sums = loads.map((load) => ({ load, operations: 0, ms: 0 }));
-        for (const sum of [...sums, ...[...sums].reverse()]) {
+        for (const sum of [...sums, ...sums.toReversed()]) {
           const { counters, start, drain } = sum.load;
           counters.begin(performance.now());
           start();

@@ -9,8 +9,9 @@ export class MultiplexedConnections {
 
   /** Opens a Session stream to a replica. */
   openStream(endpoint: string, events: CallEvents): ByteCall {
-    const connection = this.connections.get(endpoint) ?? dialGrove(endpoint, undefined, () => this.connections.delete(endpoint));
-    this.connections.set(endpoint, connection);
+    const connection = this.connections.getOrInsertComputed(endpoint, () =>
+      dialGrove(endpoint, undefined, () => this.connections.delete(endpoint)),
+    );
     return connection.call(SESSION_METHOD, endpoint, 'http', events);
   }
 }

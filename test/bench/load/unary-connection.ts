@@ -55,13 +55,13 @@ function connectUnary(methods: UnaryMethods): Connect {
 const clients = new Map<string, Client>();
 
 function clientOf(endpoint: string, ca: string | undefined): Client {
-  let client = clients.get(endpoint);
-  if (client === undefined) {
-    client = new Client(endpoint, ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca)), {
-      'grpc.max_receive_message_length': -1,
-    });
-    clients.set(endpoint, client);
-  }
+  const client = clients.getOrInsertComputed(
+    endpoint,
+    () =>
+      new Client(endpoint, ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca)), {
+        'grpc.max_receive_message_length': -1,
+      }),
+  );
   return client;
 }
 

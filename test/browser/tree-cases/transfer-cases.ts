@@ -180,7 +180,7 @@ export function transferCases(fixture: TreeFixture): void {
       await confirm();
       await shows(/Kept in the source.*\(2\)/);
       expect((await dataOf(client, '/bulky/b')).toString()).toBe('changed');
-      expect([...(await client.getChildren('/bulky')).children].sort()).toEqual(['b', 'late']);
+      expect((await client.getChildren('/bulky')).children.toSorted()).toEqual(['b', 'late']);
       expect((await dataOf(client, '/bulky2/d')).equals(Buffer.alloc(100_000, 'd'))).toBe(true);
     },
     caseTimeoutMs,

@@ -27,8 +27,7 @@ export function button(within: Page | Locator, name: string): Locator {
 
 /** Delays the page's calls of an RPC until the returned function is called. */
 export async function holdCalls(page: Page, method: string): Promise<() => void> {
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   await page.route(`**/${method}`, (route) => released.then(() => route.continue()));
   return release;
 }

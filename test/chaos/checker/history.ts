@@ -223,11 +223,16 @@ export class History {
   }
 
   private client(number: number): ClientHistory {
-    let client = this.clients.get(number);
-    if (client === undefined) {
-      client = { client: number, session: 0, timeoutMs: 0, calls: [], events: [], lost: [], states: [], pauses: [] };
-      this.clients.set(number, client);
-    }
+    const client = this.clients.getOrInsertComputed(number, () => ({
+      client: number,
+      session: 0,
+      timeoutMs: 0,
+      calls: [],
+      events: [],
+      lost: [],
+      states: [],
+      pauses: [],
+    }));
     return client;
   }
 }

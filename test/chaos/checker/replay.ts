@@ -48,9 +48,7 @@ class Replay {
     this.clientOf = new Map(clients.map(({ client, session }) => [session, client]));
     this.unknown = new UnknownWrites(history);
     for (const change of history.changes) {
-      const at = this.observed.get(change.zxid);
-      if (at === undefined) this.observed.set(change.zxid, [change]);
-      else at.push(change);
+      this.observed.getOrInsert(change.zxid, []).push(change);
     }
   }
 

@@ -33,7 +33,7 @@ export function isLinearizable<State, Input, Output>(
   model: Sequential<State, Input, Output>,
   history: readonly Interval<Input, Output>[],
 ): boolean {
-  const operations = [...history].sort((a, b) => a.call - b.call);
+  const operations = history.toSorted((a, b) => a.call - b.call);
   const done = new Set<number>();
   const seen = new Set<string>();
   const path: Tried<State>[] = [];

@@ -8,7 +8,7 @@ export const queue: Workload = {
       await user.call({ type: 'create', path: '/queue/item-', data: user.data(), ...sequential });
       return;
     }
-    const [first] = [...(await childrenOf(user, '/queue'))].sort();
+    const [first] = (await childrenOf(user, '/queue')).toSorted();
     if (first === undefined) return;
     await user.call({
       type: 'multi',

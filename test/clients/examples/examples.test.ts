@@ -99,7 +99,7 @@ async function stopAndCheck(fleet: SchedulerFleet, running: readonly Scheduler[]
   }));
   expect(counts.filter(({ assignments, runs }) => assignments !== 1 || runs !== 1)).toEqual([]);
 
-  for (const scheduler of [...running].reverse()) {
+  for (const scheduler of running.toReversed()) {
     const before = scheduler.lines().length;
     expect(await scheduler.process.stop('SIGINT', WAIT_MS)).toEqual({ code: scheduler.program.exitCodeAfterCtrlC, signal: null });
     const afterCtrlC = scheduler.lines().slice(before);

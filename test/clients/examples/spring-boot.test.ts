@@ -125,7 +125,7 @@ test('the guide shows the example, which has at most 60 lines', () => {
     await until('the watch has reported all orders', WAIT_MS, () => acknowledged.every((order) => orders.includes(order)));
     const accepted = orders.filter((order) => order !== '');
     const tokens = accepted.map(termOf);
-    expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
+    expect(tokens).toEqual(tokens.toSorted((a, b) => a - b));
     expect([...new Set(tokens)]).toEqual(terms());
 
     const reports = await until('all reports are written', WAIT_MS, async () => {

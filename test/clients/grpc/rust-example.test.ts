@@ -109,7 +109,7 @@ function configAfter(root: string, step: number): Record<string, string> {
 
     for (const { root, program } of runs) {
       await reports(program, 'completed', jobs.length);
-      expect(await storedResults(grove.client, root)).toEqual([...jobs].sort());
+      expect(await storedResults(grove.client, root)).toEqual(jobs.toSorted());
 
       const published = (): Record<string, string>[] =>
         program.detailsOf('config').map((text) => JSON.parse(text) as Record<string, string>);

@@ -11,24 +11,16 @@ const auth = [SUPERUSER_AUTH];
 export async function expectRecordedAnswers(cluster: GroveCluster, { history, clusterId }: RecordedState): Promise<void> {
   if (history === undefined) throw new Error('the recording has no history');
   for (const endpoint of cluster.endpoints()) {
-    const client = await connect({ endpoints: [endpoint], auth });
-    try {
-      expect(client.clusterId).toBe(clusterId);
-      expect(await queryHistory(client, history.moments)).toMatchObject(history.answers);
-    } finally {
-      await client.close();
-    }
+    await using client = await connect({ endpoints: [endpoint], auth });
+    expect(client.clusterId).toBe(clusterId);
+    expect(await queryHistory(client, history.moments)).toMatchObject(history.answers);
   }
 }
 
 /** Restores a deleted subtree. This changes the answers that `expectRecordedAnswers` checks. */
 export async function expectPastRestorable(cluster: GroveCluster, { history }: RecordedState): Promise<void> {
-  const client = await connect({ endpoints: cluster.endpoints(), auth });
-  try {
-    await client.history.restore('/past/deleted', history?.moments.earlier ?? 0);
-    expect((await client.getData('/past/deleted/child', { consistency: 'linearizable' })).text).toBe('restorable');
-    expect((await client.create('/past/job-', '', { sequential: true })).path).toBe('/past/job-0000005003');
-  } finally {
-    await client.close();
-  }
+  await using client = await connect({ endpoints: cluster.endpoints(), auth });
+  await client.history.restore('/past/deleted', history?.moments.earlier ?? 0);
+  expect((await client.getData('/past/deleted/child', { consistency: 'linearizable' })).text).toBe('restorable');
+  expect((await client.create('/past/job-', '', { sequential: true })).path).toBe('/past/job-0000005003');
 }

@@ -49,11 +49,11 @@ export async function listAll(client: GroveClient): Promise<Listing> {
       stat: Object.fromEntries(STAT_FIELDS.map((field) => [field, fields[field]])),
       acl: acl.map(({ rights, identity }) => `${identity.scheme}:${identity.id}:${rights}`),
     };
-    const subtrees = await Promise.all([...children].sort().map((name) => visit(path === '/' ? `/${name}` : `${path}/${name}`)));
+    const subtrees = await Promise.all(children.toSorted().map((name) => visit(path === '/' ? `/${name}` : `${path}/${name}`)));
     return [[path, znode], ...subtrees.flat()];
   };
   const znodes = Object.fromEntries(await visit('/'));
-  const quotas = [...(await client.listQuotas('/'))].sort((a, b) => (a.path < b.path ? -1 : 1));
+  const quotas = (await client.listQuotas('/')).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return { znodes, quotas: quotas.map((quota) => ({ ...quota })) };
 }
 

@@ -30,27 +30,23 @@ export async function expectHoldsRenewed(cluster: GroveCluster, holds: readonly 
 }
 
 export async function expectRecipesContinue(cluster: GroveCluster): Promise<void> {
-  const recipes = await connectRecipes({ endpoints: cluster.endpoints() });
-  try {
-    const now = { timeoutMs: 0 };
-    await expect(recipes.lock('/recipes/lock', now)).rejects.toThrow(WaitTimeoutError);
-    await expect(recipes.lock('/recipes/hold', now)).rejects.toThrow(WaitTimeoutError);
-    await expect(recipes.writeLock('/recipes/read-write', now)).rejects.toThrow(WaitTimeoutError);
-    await expect(recipes.semaphore('/recipes/permits', 2, now)).rejects.toThrow(WaitTimeoutError);
-    await expect(recipes.barrier('/recipes/barrier').wait(now)).rejects.toThrow(WaitTimeoutError);
-    expect(Buffer.from((await recipes.leader('/recipes/leader'))?.data ?? []).toString()).toBe('host-a:80');
-    expect((await recipes.discover('/recipes/services')).instances.map(({ text }) => text).sort()).toEqual(['host-a', 'host-b']);
-    expect(await recipes.counter('/recipes/counter').add()).toBe(42);
-    expect(await recipes.once('/recipes/once', () => ({ migrated: 8 }))).toEqual({ migrated: 7 });
+  await using recipes = await connectRecipes({ endpoints: cluster.endpoints() });
+  const now = { timeoutMs: 0 };
+  await expect(recipes.lock('/recipes/lock', now)).rejects.toThrow(WaitTimeoutError);
+  await expect(recipes.lock('/recipes/hold', now)).rejects.toThrow(WaitTimeoutError);
+  await expect(recipes.writeLock('/recipes/read-write', now)).rejects.toThrow(WaitTimeoutError);
+  await expect(recipes.semaphore('/recipes/permits', 2, now)).rejects.toThrow(WaitTimeoutError);
+  await expect(recipes.barrier('/recipes/barrier').wait(now)).rejects.toThrow(WaitTimeoutError);
+  expect(Buffer.from((await recipes.leader('/recipes/leader'))?.data ?? []).toString()).toBe('host-a:80');
+  expect((await recipes.discover('/recipes/services')).instances.map(({ text }) => text).sort()).toEqual(['host-a', 'host-b']);
+  expect(await recipes.counter('/recipes/counter').add()).toBe(42);
+  expect(await recipes.once('/recipes/once', () => ({ migrated: 8 }))).toEqual({ migrated: 7 });
 
-    const queue = recipes.queue('/recipes/queue');
-    await queue.put('third');
-    for (const expected of ['first', 'second', 'third', 'due']) expect(await queue.take(({ text }) => text)).toBe(expected);
-    await expect(queue.take(({ text }) => text, now)).rejects.toThrow(WaitTimeoutError);
-    expect(await queue.size()).toBe(1);
-  } finally {
-    await recipes.close();
-  }
+  const queue = recipes.queue('/recipes/queue');
+  await queue.put('third');
+  for (const expected of ['first', 'second', 'third', 'due']) expect(await queue.take(({ text }) => text)).toBe(expected);
+  await expect(queue.take(({ text }) => text, now)).rejects.toThrow(WaitTimeoutError);
+  expect(await queue.size()).toBe(1);
 }
 
 /** Releases a recorded holder, and checks that the recorded waiter is admitted. */

@@ -73,6 +73,6 @@ export async function describeSession(client: GroveClient): Promise<RecordedSess
     id: sessionId,
     secret: Buffer.from(sessionSecret).toString('base64'),
     identities: (await client.whoAmI()).map(({ scheme, id }) => `${scheme}:${id}`).sort(),
-    ephemerals: [...(await client.getEphemerals()).paths].sort(),
+    ephemerals: (await client.getEphemerals()).paths.toSorted(),
   };
 }

@@ -64,7 +64,7 @@ function untilFound(endpoint: string, expected: readonly string[], environment =
     const { out, err } = await grove(endpoint, 'check --json', environment);
     if (out === '') throw new Error(err);
     const findings = (JSON.parse(out) as { readonly findings: readonly Finding[] }).findings.filter(({ name }) => RELEVANT.test(name));
-    expect(findings.map(({ name, replicas }) => [name, ...replicas].join(' ')).sort()).toEqual([...expected].sort());
+    expect(findings.map(({ name, replicas }) => [name, ...replicas].join(' ')).sort()).toEqual(expected.toSorted());
     return `remedies: ${findings.map(({ remedy }) => remedy).join('\n')}`;
   });
 }

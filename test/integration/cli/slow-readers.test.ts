@@ -91,8 +91,7 @@ describe('a command whose output is not read', () => {
       };
       let out = '';
       let isWatching = false;
-      let startReading = (): void => undefined;
-      const reading = new Promise<void>((resolve) => (startReading = resolve));
+      const { promise: reading, resolve: startReading } = Promise.withResolvers<void>();
       const terminal: Terminal = {
         out: (text) => (out += String(text)),
         drained: () => reading,

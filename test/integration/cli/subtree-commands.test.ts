@@ -66,7 +66,7 @@ async function contents(path: string): Promise<unknown> {
     client.getAcl(path),
     client.getChildren(path),
   ]);
-  const below = await Promise.all([...children].sort().map(async (name) => [name, await contents(`${path}/${name}`)]));
+  const below = await Promise.all(children.toSorted().map(async (name) => [name, await contents(`${path}/${name}`)]));
   return { data: Buffer.from(data).toString('hex'), noData, kind: stat.kind, ttlMs: stat.ttlMs, acl, below };
 }
 

@@ -156,7 +156,7 @@ async function checkResults(reader: GroveClient, writers: readonly Writer[]): Pr
   const creates = writers.flatMap((writer) => writer.creates).sort((one, other) => one.zxid - other.zxid);
   expect(creates.map(({ path }) => path)).toEqual(creates.map((_, n) => `/jobs/n-${String(n).padStart(10, '0')}`));
   const { children } = await reader.getChildren('/jobs');
-  expect([...children].sort()).toEqual(creates.map(({ path }) => path.slice('/jobs/'.length)));
+  expect(children.toSorted()).toEqual(creates.map(({ path }) => path.slice('/jobs/'.length)));
   const left = creates.values();
   const wrong: string[] = [];
   await Promise.all(

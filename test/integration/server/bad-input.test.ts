@@ -111,7 +111,7 @@ describe('bad input', () => {
     expect(cluster.pids).toEqual(pids);
     await client.create('/after', Buffer.from('fine'));
     expect((await client.getData(path)).data.toString()).toBe('kept');
-    expect([...(await client.getChildren('/')).children].sort()).toEqual(['after', 'kept', 'zookeeper']);
+    expect((await client.getChildren('/')).children.toSorted()).toEqual(['after', 'kept', 'zookeeper']);
     await until('no session is left', 10_000, async () => (await cluster.status(1)).sessions === 0);
     await cluster.waitSameDigest();
   }, 30_000);

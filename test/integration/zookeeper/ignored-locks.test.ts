@@ -87,5 +87,5 @@ test('P12 undoes a create that an earlier connection has left, before the sessio
   await first.request({ type: 'multi', parts: [lockNode(`/resumed/${KAZOO}`), lockNode('/resumed/_c_y-lock-')] });
   expect(await count('/resumed')).toBe(3);
   await dial().connect({ sessionId: session?.sessionId ?? 0n, password: session?.password ?? new Uint8Array(0) });
-  expect([...(await native.getChildren('/resumed')).children].sort()).toEqual(['_c_x-lock-0000000000', '_c_y-lock-0000000002']);
+  expect((await native.getChildren('/resumed')).children.toSorted()).toEqual(['_c_x-lock-0000000000', '_c_y-lock-0000000002']);
 });

@@ -199,7 +199,7 @@ async function contents(client: GroveClient, root: string, path = root): Promise
   const [{ data, stat }, { acl }, { children }] = await Promise.all([client.getData(path), client.getAcl(path), client.getChildren(path)]);
   if (stat.kind === 'ephemeral') return new Map();
   const found = new Map([[path.slice(root.length), `${Buffer.from(data).toString('hex')} ${JSON.stringify(acl)}`]]);
-  const below = await Promise.all([...children].sort().map((name) => contents(client, root, `${path}/${name}`)));
+  const below = await Promise.all(children.toSorted().map((name) => contents(client, root, `${path}/${name}`)));
   for (const each of below) for (const [inside, text] of each) found.set(inside, text);
   return found;
 }

@@ -84,8 +84,7 @@ export class CoordinationWorkload {
     if (left.length > 0) this.deps.fail(`queue items ${left.join(', ')} were never processed`);
     for (const [name, { instances }] of this.known) {
       const found = instances.map(({ text }) => text).sort();
-      if (found.join() !== [...processes].sort().join())
-        this.deps.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
+      if (found.join() !== processes.toSorted().join()) this.deps.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
     }
     if (this.groups < 20 || this.waits < 20)
       this.deps.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);

@@ -107,8 +107,7 @@ export class SessionWatches {
 
   private listenerOf(kind: WatchName, path: string): (event: SessionWatchEvent) => void {
     const key = `${kind} ${path}`;
-    let listener = this.listeners.get(key);
-    if (listener === undefined) this.listeners.set(key, (listener = (event) => this.user.onEvent(kind, event)));
+    const listener = this.listeners.getOrInsertComputed(key, () => (event) => this.user.onEvent(kind, event));
     return listener;
   }
 

@@ -5,7 +5,6 @@ import type { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import { bytesOf, valuesOf, type History, type RequestRecord, type SessionRecord } from '../history';
-import { checkReadOnlyResponse } from '../invariants/read-only';
 import { isInIdlePeriod, type IdlePeriod } from '../plan';
 import { nextPageOf } from './page-chain';
 import type { SeededRandom } from '@grove/test-kit';
@@ -427,4 +426,19 @@ export class SimulatedClient implements EventOwner {
     const next = nextPageOf(record);
     if (next !== null && !clientSession.left && this.random.chance(0.9)) this.sendRequest(clientSession, next, record);
   }
+}
+
+/**
+ * Checks that a replica without a leader serves neither writes nor linearizable reads, and that only such a replica returns NOTREADONLY.
+ * The data in read responses is validated separately, by `checkReads`. Returns a description of the problem, or null if the response is
+ * correct.
+ */
+function checkReadOnlyResponse(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
+  const { isWrite, linearizable, operation } = request;
+  const needsLeader = isWrite || linearizable || operation.type === 'sync';
+  if (isReadOnly && needsLeader && code !== ErrorCode.NOTREADONLY) {
+    return `a replica without a leader returned code ${code} for a ${linearizable ? 'linearizable ' : ''}${operation.type}`;
+  }
+  if (!isReadOnly && code === ErrorCode.NOTREADONLY) return `a replica that has a leader rejected a ${operation.type} with NOTREADONLY`;
+  return null;
 }

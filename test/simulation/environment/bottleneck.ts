@@ -35,9 +35,7 @@ export class Bottleneck {
   }
 
   transmit(flow: object, bytes: number, onPacket: PacketListener): void {
-    const messages = this.flows.get(flow) ?? [];
-    messages.push({ leftBytes: bytes, onPacket });
-    this.flows.set(flow, messages);
+    this.flows.getOrInsert(flow, []).push({ leftBytes: bytes, onPacket });
     if (this.isSending) return;
     this.freeAtMs = this.queue.nowMs;
     this.sendNext();

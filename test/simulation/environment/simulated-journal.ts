@@ -154,7 +154,7 @@ export class SimulatedJournal {
 
   private reportDurable(): void {
     const content = this.content.slice();
-    for (const before of [...this.undoLog].reverse()) content.set(before.pages, before.offset);
+    for (const before of this.undoLog.toReversed()) content.set(before.pages, before.offset);
     this.onDurable(content);
   }
 

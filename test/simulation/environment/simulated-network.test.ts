@@ -63,7 +63,7 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) =
 describe('the simulated network', () => {
   it('opens one connection per pair of replicas and channel, and delivers messages in order', () => {
     const { a, b, run, send } = setUp(1);
-    expect([...a.notifications].sort()).toEqual(['connected 2 append', 'connected 2 control', 'connected 2 snapshot']);
+    expect(a.notifications.toSorted()).toEqual(['connected 2 append', 'connected 2 control', 'connected 2 snapshot']);
     send(a, 2, 50);
     run(500);
     expect(b.messages).toEqual(upTo(50));

@@ -534,8 +534,7 @@ export class SimulatedNetwork {
 }
 
 function byPeer(values: WeakMap<NetworkProcess, number[]>, process: NetworkProcess): number[] {
-  let found = values.get(process);
-  if (found === undefined) values.set(process, (found = []));
+  const found = values.getOrInsert(process, []);
   return found;
 }
 

@@ -175,8 +175,7 @@ export class ProcessHost {
   ) {}
 
   recipeServiceOf(replica: TestReplica, engine: EngineApi): RecipeService {
-    const service = this.services.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
-    this.services.set(engine, service);
+    const service = this.services.getOrInsertComputed(engine, () => new RecipeService({ engine, clock: this.clockOf(replica) }));
     return service;
   }
 

@@ -33,8 +33,7 @@ export class MembershipRules {
 
   onLeader(replica: number, raft: Raft): void {
     const { term, configIndex, commitIndex } = raft;
-    const inherited = this.inherited.get(term) ?? configIndex;
-    this.inherited.set(term, inherited);
+    const inherited = this.inherited.getOrInsertComputed(term, () => configIndex);
     if (!raft.ready && configIndex !== inherited) {
       this.report(
         INVARIANT,

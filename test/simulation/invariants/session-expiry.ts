@@ -44,8 +44,7 @@ export class SessionExpiry {
 
   onSessionContact(replica: number, sessionId: number): void {
     if (sessionId === 0) return;
-    let byReplica = this.activity.get(sessionId);
-    if (byReplica === undefined) this.activity.set(sessionId, (byReplica = new Map<number, number[]>()));
+    const byReplica = this.activity.getOrInsertComputed(sessionId, () => new Map<number, number[]>());
     const nowMs = this.nowMs();
     const times = byReplica.get(replica);
     if (times === undefined) byReplica.set(replica, [nowMs]);

@@ -43,9 +43,7 @@ export function checkUnaryOrder(history: History, report: Report): void {
   for (const request of history.requests) {
     // Check only unary calls within a session. Requests on a session stream are covered by `checkSessionOrder`.
     if (request.sessionId === 0 || request.answer === null || !request.client.startsWith(UNARY_CALLER)) continue;
-    const known = bySession.get(request.sessionId);
-    if (known === undefined) bySession.set(request.sessionId, [request]);
-    else known.push(request);
+    bySession.getOrInsert(request.sessionId, []).push(request);
   }
   for (const [id, requests] of bySession) {
     const responses = requests.flatMap(({ answer }) => (answer === null ? [] : [answer])).sort((a, b) => a.atMs - b.atMs);

@@ -149,7 +149,7 @@ export class BackupFeed implements BackupFeedApi {
 }
 
 function lastTimestamp(blocks: readonly Block[]): number | null {
-  for (const block of [...blocks].reverse()) {
+  for (const block of blocks.toReversed()) {
     const timeMs = block.type === 'entries' ? new BlockBodyReader(bodyOf(block), 0).timeMs : null;
     if (timeMs !== null) return timeMs;
   }

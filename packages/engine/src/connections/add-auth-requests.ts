@@ -1,12 +1,12 @@
-import { EntryKind, ErrorCode, encodeMessage, type RequestView } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeMessage, type RequestView, decodeOperation } from '@grove/wire';
 import { withRemedy } from '../remedies';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
-import { decodeCredential } from './credential';
 import type { SessionConnection } from './session-connection';
 import type { SessionLogin } from './session-login';
+import type { Credential } from '../api';
 
 /** Verifies the credentials of one stream's addAuth requests, and adds the resulting identities to its session. */
 export class AddAuthRequests {
@@ -70,4 +70,10 @@ export class AddAuthRequests {
       : result;
     this.connection.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
   }
+}
+
+/** Returns the credential of the addAuth operation in buffer[start, end), or null if the operation is malformed. */
+function decodeCredential(buffer: Uint8Array, start: number, end: number): Credential | null {
+  const operation = decodeOperation(buffer, start, end);
+  return operation?.type === 'addAuth' ? operation.credential : null;
 }

@@ -64,7 +64,7 @@ describe("a deposed leader's unreplicated entries", () => {
     const leads = (id: number): boolean =>
       testCluster.replica(id).engine?.status().role === 'leader' && testCluster.replica(id).engine?.status().ready === true;
     testCluster.clock.until(() => others.some(leads));
-    const [next, third] = leads(others[0] ?? 0) ? others : [...others].reverse();
+    const [next, third] = leads(others[0] ?? 0) ? others : others.toReversed();
     // Drop the writes that the original leader forwards to the next leader, so that no other replica has them.
     const send = testCluster.send.bind(testCluster);
     testCluster.send = (from, to, channel, bytes) => {

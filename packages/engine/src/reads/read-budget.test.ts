@@ -157,7 +157,7 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(paths.slice(-2)).toEqual(['/many/other', '/many/own']);
   expect(new Set(paths.filter((path) => path !== '/many/new')).size).toBe(CHILDREN + 2);
   const zxids = client.events.map((event) => event.zxid);
-  expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
+  expect(zxids).toEqual(zxids.toSorted((a, b) => a - b));
   const answered = client.received.filter((line) => line.startsWith('answer'));
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
   // The other client's write was applied after the missed events were replayed. Its event arrives before the response that reflects the

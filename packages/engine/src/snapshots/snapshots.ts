@@ -314,7 +314,9 @@ export class Snapshots {
    * may be the only copy of the data.
    */
   loadNewest(options: TreeOptions, done: (error: Error | null, loaded: LoadedSnapshot | null) => void): void {
-    const candidates = [...this.opened().list()].sort((a, b) => b.meta.index - a.meta.index);
+    const candidates = this.opened()
+      .list()
+      .toSorted((a, b) => b.meta.index - a.meta.index);
     const tryNext = (): void => {
       const candidate = candidates.shift();
       if (candidate === undefined) {

@@ -78,7 +78,7 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
   expect([one[0]?.path, fresh[0]?.path]).toEqual(['/n-0000000000', '/n-0000000001']);
   testCluster.untilConverged();
   const root = new TestClient(testCluster).open(first).do({ type: 'getChildren', path: '/', watch: false }).result;
-  expect(root?.type === 'getChildren' && [...root.children].sort()).toEqual(['n-0000000000', 'n-0000000001', 'zookeeper']);
+  expect(root?.type === 'getChildren' && root.children.toSorted()).toEqual(['n-0000000000', 'n-0000000001', 'zookeeper']);
   testCluster.assertHealthy();
 });
 

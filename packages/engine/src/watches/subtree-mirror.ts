@@ -334,7 +334,7 @@ export class SubtreeMirror {
   private scopeOf(principal: ResolvedPrincipal): Uint8Array {
     const { tree, call } = this;
     const readsRoot = tree.callers.visibilityOf(call.path, this.reader) > Visibility.name;
-    const access = [[...principal.identities].sort(), readsRoot, tree.accessChanges.boundaries(principal, call.path)];
+    const access = [principal.identities.toSorted(), readsRoot, tree.accessChanges.boundaries(principal, call.path)];
     return sha256(encodeUtf8(JSON.stringify([tree.clusterId, call.path, this.levelMax, access]))).slice(0, 12);
   }
 }

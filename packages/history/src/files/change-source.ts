@@ -91,7 +91,7 @@ class FileChangeSource implements ChangeSource {
   }
 
   async zxidAt(timeMs: number): Promise<number | null> {
-    for (const run of [...this.runs].reverse()) {
+    for (const run of this.runs.toReversed()) {
       const zxid = await this.lastBlockEndAt(run, timeMs);
       if (zxid !== null) return zxid;
       if (run.range.first.timeMs <= timeMs) return this.lastUntimedZxid(run.range);

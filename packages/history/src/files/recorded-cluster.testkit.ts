@@ -86,8 +86,7 @@ export class RecordedCluster {
   }
 
   segments(id: number): FakeSegments {
-    const segments = this.retained.get(id) ?? new FakeSegments();
-    this.retained.set(id, segments);
+    const segments = this.retained.getOrInsertComputed(id, () => new FakeSegments());
     return segments;
   }
 

@@ -46,8 +46,7 @@ function following(more: Partial<FollowOptions> = {}): {
   readonly inStep: () => Promise<void>;
   readonly interrupt: () => void;
 } {
-  let interrupt = (): void => undefined;
-  const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
+  const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
   let count = 0;
   let seen = 0;
   let wake = (): void => undefined;

@@ -75,7 +75,7 @@ export class Replay {
     while (this.position.zxid > zxid) {
       const entry = this.journal.pop();
       if (entry === null) throw new RangeError(`the undo journal does not reach back to ${hex(zxid)}`);
-      for (const undo of [...entry.undos].reverse()) {
+      for (const undo of entry.undos.toReversed()) {
         if ('path' in undo) this.tree.setZnode(undo.path, undo.record);
         else this.tree.setSession(undo.session, undo.timeoutMs);
       }

@@ -193,7 +193,7 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
         readsOf(path).map((operation) => ({ path, ...driver.read(operation, READER), rows: 0 })),
       );
       return JSON.stringify(
-        [read, [...PATHS].reverse().flatMap((path) => writesOf(path).map((operation) => driver.write(operation, ANN).answer))],
+        [read, PATHS.toReversed().flatMap((path) => writesOf(path).map((operation) => driver.write(operation, ANN).answer))],
         null,
         1,
       );

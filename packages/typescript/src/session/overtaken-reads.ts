@@ -28,7 +28,7 @@ export class OvertakenReads {
     this.started = started;
     this.last = null;
     let nextWrite = 0;
-    for (const request of [...outstanding].reverse()) {
+    for (const request of outstanding.toReversed()) {
       if (request.isWrite) nextWrite = request.sequence || nextWrite;
       // An unordered read needs its position only to keep a later ordered read from returning an older state.
       else request.nextWriteSequence = request.isOrdered || this.last !== null ? nextWrite : 0;

@@ -49,7 +49,7 @@ export class FakeClock implements ClientClock {
     const until = this.now + ms;
     for (;;) {
       this.runDeferred();
-      const next = [...this.timers].sort((a, b) => a.atMs - b.atMs)[0];
+      const next = this.timers.toSorted((a, b) => a.atMs - b.atMs)[0];
       if (next === undefined || next.atMs > until) break;
       this.timers = this.timers.filter((each) => each !== next);
       this.now = Math.max(this.now, next.atMs);

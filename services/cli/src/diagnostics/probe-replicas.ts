@@ -30,7 +30,7 @@ export async function surveyCluster(context: Context, question: Question): Promi
     isResponding(await pendingProbe) ? sleep(TYPICAL_RESPONSE_MS, null, { ref: false }) : all;
   await Promise.race([all, ...[...configured.values()].map(shortlyAfterAnswer)]);
 
-  const relays = [...answered].sort(byFreshness);
+  const relays = answered.toSorted(byFreshness);
   const members = await membersOf(context, relays);
   const isReached = ({ replica }: { readonly replica: number | null }): boolean => answered.some((each) => each.replica === replica);
   const cluster = { members, relay: relays[0]?.endpoint ?? '', configured };

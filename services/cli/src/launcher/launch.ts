@@ -2,7 +2,6 @@ import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { CodeCache, cacheFileFor } from './code-cache';
-import { lazyModule } from './lazy-module';
 
 /** Modules that are slow to load, and that most commands import without using them. grpc-js alone takes longer than Node.js's start. */
 const LOADED_ON_FIRST_USE = /^(@grpc\/grpc-js|node:(child_process|crypto|dns|https?|readline|tls))$/;
@@ -37,4 +36,23 @@ export function launch(): void {
   // A command that fails has not compiled the functions that it usually needs.
   process.on('exit', (code) => code === 0 && cache.save());
   (load('./main.bundle.js') as { main(): void }).main();
+}
+
+/** Returns an object that has the exports of a module, but calls `load` only when it is first read. */
+function lazyModule(load: () => object): object {
+  let loaded: object | undefined;
+  const module = (): object => (loaded ??= load());
+  return new Proxy(
+    {},
+    {
+      get: (_, name): unknown => Reflect.get(module(), name),
+      has: (_, name) => name in module(),
+      ownKeys: () => Reflect.ownKeys(module()),
+      getOwnPropertyDescriptor: (_, name) => {
+        const descriptor = Reflect.getOwnPropertyDescriptor(module(), name);
+        // A proxy may report a property that its target lacks only as configurable.
+        return descriptor && { ...descriptor, configurable: true };
+      },
+    },
+  );
 }

@@ -28,8 +28,7 @@ withOpenssl.each([
   issue('client', subject, issuer);
   const authority = new TestAuthority('CN=server CA');
   const tls = listenerOptions(authority.issue('CN=server', readFileSync(file(issuer))), 'asked');
-  let accept: (socket: Socket) => void = () => undefined;
-  const accepted = new Promise<Socket>((resolve) => (accept = resolve));
+  const { promise: accepted, resolve: accept } = Promise.withResolvers<Socket>();
   const acceptor = new ConnectionAcceptor({ connectionsMax: 1, tls }, accept);
   const port = await acceptor.listen('127.0.0.1', 0);
   const client = connect({

@@ -10,8 +10,8 @@ import { announceClientPort, noticeResponse, portNotice, type PortName } from '.
 import { normalizeAddress } from './caller-identity';
 import type { PlaintextObserver } from './plaintext-connections';
 import { isHttp1 } from './protocol-detection';
-import { detectTls } from './tls-detection';
 import { TlsHandshakes } from './tls-handshakes';
+import { TLS_HANDSHAKE } from './tls-record';
 
 /** Maximum number of connections set up per event loop iteration. Each costs about 0.15 ms, plus a TLS handshake if enabled. */
 export const CONNECTIONS_PER_TICK = 64;
@@ -186,4 +186,18 @@ export class ConnectionAcceptor {
     this.onConnection(socket);
     socket.resume();
   }
+}
+
+/**
+ * Waits for a connection's first bytes and passes them to `known`, with whether they start a TLS handshake. The socket is then paused, and the bytes
+ * are still unread. A connection that sends nothing for `silentMsMax` is closed.
+ */
+function detectTls(socket: Socket, silentMsMax: number, known: (isTls: boolean, first: Buffer) => void): void {
+  const timer = setTimeout(() => socket.destroy(), silentMsMax);
+  socket.once('close', () => clearTimeout(timer));
+  socket.once('data', (first: Buffer) => {
+    clearTimeout(timer);
+    socket.pause().unshift(first);
+    known(first[0] === TLS_HANDSHAKE, first);
+  });
 }

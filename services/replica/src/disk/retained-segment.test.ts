@@ -144,7 +144,7 @@ test.each(['with', 'without'])(
     await source.close();
     await fixture.compactAll();
     await fixture.restart();
-    await fixture.expectReadable([...kept, ...[...kept].reverse()]);
+    await fixture.expectReadable([...kept, ...kept.toReversed()]);
     await fixture.close();
   },
   60_000,

@@ -76,9 +76,7 @@ export class Deadlines {
       return;
     }
     const tick = tickOf(nowMs + Math.min(leftMs, KEPT_MS_MAX));
-    const some = this.later.get(tick);
-    if (some === undefined) this.later.set(tick, [call]);
-    else some.push(call);
+    this.later.getOrInsert(tick, []).push(call);
   }
 }
 

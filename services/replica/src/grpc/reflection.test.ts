@@ -91,7 +91,7 @@ test.each([
 ])('%s is found in %s, which comes with all its imports', (symbol, name) => {
   const files = filesFor(Question.fileContainingSymbol, symbol);
   // The registry throws if an import or a type is missing. It needs each file after its imports.
-  const file = [...files].sort((a, b) => a.dependency.length - b.dependency.length);
+  const file = files.toSorted((a, b) => a.dependency.length - b.dependency.length);
   expect([...createFileRegistry(create(FileDescriptorSetSchema, { file })).files]).toHaveLength(files.length);
   expect(files[0]?.name).toBe(name);
 });

@@ -19,8 +19,7 @@ export interface QueryDeps {
 /** Flushes the history up to `zxid`. Rejects as soon as `signal` is aborted, even if the disk hangs. */
 export async function flushed(history: RecordedHistory, zxid: number, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
-  let onAbort = (): void => undefined;
-  const aborted = new Promise<void>((resolve) => (onAbort = resolve));
+  const { promise: aborted, resolve: onAbort } = Promise.withResolvers<unknown>();
   signal.addEventListener('abort', onAbort);
   await Promise.race([history.flush(zxid), aborted]);
   signal.removeEventListener('abort', onAbort);

@@ -61,7 +61,7 @@ export class StagingDirectory {
       if (process.getuid?.() === 0) chownSync(kept, uid, gid);
     }
     for (const name of before) renameSync(join(dataDir, name), join(kept, name));
-    for (const name of [...listStores(directory)].reverse()) renameSync(join(directory, name), join(dataDir, name));
+    for (const name of listStores(directory).toReversed()) renameSync(join(directory, name), join(dataDir, name));
     this.discard();
     await promisify(syncDirectory)(dataDir);
     return before.length > 0 ? kept : null;

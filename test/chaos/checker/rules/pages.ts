@@ -49,9 +49,7 @@ function listingsOf(history: History): readonly (readonly Call[])[] {
     list.push(call);
     if (answer.outcome.nextPageToken === undefined) continue;
     const key = `${call.client} ${answer.outcome.nextPageToken}`;
-    const others = waiting.get(key);
-    if (others === undefined) waiting.set(key, [list]);
-    else others.push(list);
+    waiting.getOrInsert(key, []).push(list);
   }
   return lists;
 }

@@ -42,9 +42,7 @@ export function checkRegisters(history: History, report: Report): void {
     if ((operation.type !== 'setData' && operation.type !== 'getData') || !operation.path.startsWith(REGISTERS)) continue;
     const interval = intervalOf(call);
     if (interval === null) continue;
-    const intervals = byPath.get(operation.path);
-    if (intervals === undefined) byPath.set(operation.path, [interval]);
-    else intervals.push(interval);
+    byPath.getOrInsert(operation.path, []).push(interval);
   }
   for (const [path, intervals] of byPath) {
     const cut = intervals[CALLS_MAX]?.call ?? Infinity;

@@ -18,7 +18,7 @@ export function oldestKept(snapshots: readonly SnapshotObject[], retentionMs: nu
   let ageMs = 0;
   let oldest: SnapshotObject | null = null;
   let kept = 0;
-  for (const snapshot of [...snapshots].reverse()) {
+  for (const snapshot of snapshots.toReversed()) {
     if (kept >= SNAPSHOTS_KEPT_MIN && ageMs >= retentionMs) break;
     ageMs += Math.min(Math.max(0, (oldest ?? snapshot).timeMs - snapshot.timeMs), 2 * snapshotIntervalMs(retentionMs));
     oldest = snapshot;

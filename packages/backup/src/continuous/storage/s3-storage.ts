@@ -15,9 +15,18 @@ import { MissingObjectError, type ObjectBody, type ObjectStorage } from './objec
 import { createClient, isDirectoryBucket } from './s3-client';
 import { Attempts, S3Retries } from './s3-retries';
 import { VersionCleaner } from './s3-versions';
-import { SortingStorage } from './sorting-storage';
 import { WritePacer } from './write-pacer';
 import type { WriterOptions } from './writer-options';
+
+/** Guards a storage that lists in no particular order and cannot start after a name. The time limit applies to each page. */
+class SortingStorage extends GuardedStorage {
+  override async *list(directory: string, after = ''): AsyncGenerator<string> {
+    const names = new Set<string>();
+    // Copy each name, because a substring keeps its whole page in memory.
+    for await (const name of super.list(directory)) if (name > after) names.add(Buffer.from(name).toString());
+    yield* [...names].sort();
+  }
+}
 
 /** S3 allows 10,000 parts, so a compressed snapshot may have 78 GiB. */
 const PART_BYTES = 8 * 1024 * 1024;

@@ -57,15 +57,15 @@ export class S3Transport {
   }
 
   private tunnel(proxy: URL): NodeHttpHandler {
-    let handler = this.tunnels.get(proxy.href);
-    if (handler === undefined) {
-      handler = new NodeHttpHandler({
-        ...TIMEOUTS,
-        httpAgent: new TunnelAgent(proxy, 'http:'),
-        httpsAgent: new TunnelAgent(proxy, 'https:'),
-      });
-      this.tunnels.set(proxy.href, handler);
-    }
+    const handler = this.tunnels.getOrInsertComputed(
+      proxy.href,
+      () =>
+        new NodeHttpHandler({
+          ...TIMEOUTS,
+          httpAgent: new TunnelAgent(proxy, 'http:'),
+          httpsAgent: new TunnelAgent(proxy, 'https:'),
+        }),
+    );
     return handler;
   }
 }

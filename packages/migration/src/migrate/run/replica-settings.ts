@@ -56,7 +56,7 @@ function pairByPorts(
   const replaced = new Map<ReplicaSettings, ServerNeeds>();
   const unserved: ServerNeeds[] = [];
   const onHostOf = ({ host }: ServerNeeds): ReplicaSettings[] => replicas.filter(({ hosts }) => hosts.includes(host?.toLowerCase() ?? ''));
-  for (const server of [...servers].sort((one, other) => onHostOf(other).length - onHostOf(one).length)) {
+  for (const server of servers.toSorted((one, other) => onHostOf(other).length - onHostOf(one).length)) {
     const ports = portsOf((flag) => neededValue(server, flag));
     const candidates = onHostOf(server).length > 0 ? onHostOf(server) : replicas;
     const replica = candidates.find(

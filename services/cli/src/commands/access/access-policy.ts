@@ -67,7 +67,7 @@ export async function showPolicy(context: Context): Promise<void> {
   const { terminal } = context;
   const { policy } = await withPolicy(context, readPolicy);
   const users = policy.users.map(({ name, sasl }) => ({ name, sasl: sasl !== undefined }));
-  const rules = [...policy.rules].sort((one, other) => one.path.localeCompare(other.path));
+  const rules = policy.rules.toSorted((one, other) => one.path.localeCompare(other.path));
   if (context.output === 'json') {
     terminal.out(json({ ...policy, users, rules }));
     return;

@@ -22,7 +22,7 @@ export function refuseBulkDeletion(context: Context, root: string, { paths, lost
   const cause =
     shared.length > 0
       ? `${plural(shared.length, 'znode')} under /, which all clients share: ${pathList(shared.sort())}`
-      : `${plural(lost, 'value')} under ${root} and keep ${kept}: ${pathList([...paths].sort())}`;
+      : `${plural(lost, 'value')} under ${root} and keep ${kept}: ${pathList(paths.toSorted())}`;
   throw new CliError(
     `--delete would delete ${cause}. Nothing was changed. Check the source and the target, then ${remedy}pass --allow-bulk-delete`,
   );

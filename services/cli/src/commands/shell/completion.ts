@@ -43,9 +43,9 @@ export async function candidatesOf(program: Command, words: readonly string[], s
         .map((each) => each.name()),
     );
   }
-  if (name !== undefined && FILES.has(name)) return [...(await files(last))].sort();
+  if (name !== undefined && FILES.has(name)) return (await files(last)).toSorted();
   if (name === undefined || !ZNODE_ARGUMENTS.has(name)) return [];
-  return last === '' && !hasRelativePaths ? ['/'] : [...(await paths(last))].sort();
+  return last === '' && !hasRelativePaths ? ['/'] : (await paths(last)).toSorted();
 }
 
 /** Describes whether the next word is the value of an option or an argument of a command. */

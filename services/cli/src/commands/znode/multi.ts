@@ -87,7 +87,7 @@ function line({ result }: MultiPartResult): string {
     case 'getData':
       return JSON.stringify(jsonData(result.data).data);
     case 'getChildren':
-      return [...result.children].sort().join(' ');
+      return result.children.toSorted().join(' ');
     default:
       return 'ok';
   }

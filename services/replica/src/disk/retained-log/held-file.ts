@@ -84,10 +84,6 @@ function rangeOf(path: string): IndexRange | null {
 }
 
 export async function sync(path: string): Promise<void> {
-  const file = await open(path, 'r');
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r');
+  await file.sync();
 }
