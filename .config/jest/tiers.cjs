@@ -1,6 +1,7 @@
 /**
  * The test tiers. Each is one npm script, and runs its jest projects (projects.cjs) in sequence, with the given number of test files at
- * a time. Tests that use sockets or disks often wait, so three files share two cores. Simulations start their own worker processes.
+ * a time. Tests that use sockets or disks often wait, so three files share two cores, but a third cluster would starve the others.
+ * Simulations start their own worker processes.
  * `isOnShippedNode` selects the Node.js of the archives and the image, instead of the one that runs npm.
  * @type {Record<string, { script: string, runsOn: 'commit' | 'schedule', isOnShippedNode?: boolean, workers: Record<string, number> }>}
  */
@@ -10,7 +11,7 @@ exports.tiers = {
     script: 'test:extended',
     runsOn: 'commit',
     isOnShippedNode: true,
-    workers: { simulation: 1, thorough: 3, cluster: 3, planted: 1, load: 1 },
+    workers: { simulation: 1, thorough: 3, cluster: 2, planted: 1, load: 1 },
   },
   long: { script: 'test:long', runsOn: 'schedule', isOnShippedNode: true, workers: { long: 1 } },
   kubernetes: { script: 'test:kubernetes', runsOn: 'schedule', workers: { kubernetes: 1 } },

@@ -5,9 +5,8 @@
  * Run `node .config/scripts/install-package.mjs PREFIX` after `npm run prepare`, with a new directory as PREFIX. The layout is that of
  * `npm install --global --prefix PREFIX`.
  */
-import { cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { normalizeModes } from './file-modes.mjs';
 import { repositoryRoot } from './setup.mjs';
 
@@ -78,7 +77,7 @@ function installGlobally(prefix) {
   normalizeModes(prefix);
 }
 
-if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   if (process.argv.length === 3) {
     installGlobally(process.argv[2]);
   } else {

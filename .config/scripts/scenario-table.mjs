@@ -29,8 +29,7 @@ function filesByScenario() {
     }
     for (const [, labels] of text.matchAll(leadingLabels)) {
       for (const [, number] of labels.matchAll(/S(\d\d)/g)) {
-        const scenario = Number(number);
-        scenarioFiles.set(scenario, new Set([...(scenarioFiles.get(scenario) ?? []), file]));
+        scenarioFiles.getOrInsert(Number(number), new Set()).add(file);
       }
     }
   }

@@ -6,17 +6,12 @@ import { checkArguments, finish, summaryOf } from './summary.mjs';
 const args = process.argv.slice(2);
 checkArguments('test:all');
 
-/** If `npm test` takes longer, the CPU is slow. A third cluster at a time would then starve the others, instead of using their idle time. */
-const SLOW_MACHINE_SECONDS = 65;
-
 /**
  * Runs a step. The output of a background step is returned instead of printed, so that it does not interleave with that of other steps.
  * @param {(typeof commitSteps)[number]} step
- * @param {boolean} isMachineSlow
  */
-async function run({ script, project, isBackground }, isMachineSlow) {
-  const selection =
-    project === undefined ? [] : ['--project', project, ...(isMachineSlow && project === 'cluster' ? ['--workers', '2'] : [])];
+async function run({ script, project, isBackground }) {
+  const selection = project === undefined ? [] : ['--project', project];
   const name = ['npm run', script, ...(project === undefined ? [] : ['--', ...selection]), ...(isBackground ? ['&'] : [])].join(' ');
   console.log(`══ ${name}`);
   const startedAt = performance.now();
@@ -28,8 +23,7 @@ async function run({ script, project, isBackground }, isMachineSlow) {
 const runs = [];
 for (const step of commitSteps) {
   const isBackground = step.isBackground === true && canRunInBackground;
-  const isMachineSlow = runs.length > 0 && (await runs[0]).seconds > SLOW_MACHINE_SECONDS;
-  runs.push(run({ ...step, isBackground }, isMachineSlow));
+  runs.push(run({ ...step, isBackground }));
   if (!isBackground) await runs.at(-1);
 }
 if (canRunInBackground) restorePriority(process.pid);

@@ -17,13 +17,9 @@ const exitGraceMs = 30_000;
 /**
  * The Node.js arguments that start jest. Its workers inherit the V8 options: a large young generation, because tests allocate many
  * short-lived objects, and bytecode that survives from one test file to the next.
- * @param {string} version
- * @returns {string[]}
  */
-const jestArguments = (version) => [
+const jestArguments = [
   ...['--max-semi-space-size=64', '--no-flush-bytecode', '--single-threaded-gc'],
-  // Most files discard their optimized code with their sandbox, so optimize only very hot functions. Later versions lack this option.
-  ...(version.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
   ...[tool('jest', 'bin/jest.js'), '--config', '.config/jest.config.cjs', '--passWithNoTests'],
 ];
 
@@ -77,7 +73,7 @@ export async function runFiles(files, options) {
  */
 function runJest(args, resultFile, { node, signal }) {
   return new Promise((resolve) => {
-    const child = spawn(node.program, [...jestArguments(node.version), ...args], {
+    const child = spawn(node.program, [...jestArguments, ...args], {
       cwd: repositoryRoot,
       stdio: ['ignore', 2, 2],
       env: { ...process.env, GROVE_TEST_RESULTS: resultFile, PATH: dirname(node.program) + delimiter + process.env.PATH },
