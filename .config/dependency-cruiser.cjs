@@ -173,10 +173,10 @@ module.exports = {
     },
     {
       name: 'packages-import-no-service',
-      comment: 'Packages must not import services or tests.',
+      comment: "Packages must not import services or tests. The client's tests use the replica's test server.",
       severity: 'error',
       from: { path: '^packages/' },
-      to: { path: '^(services|test)/' },
+      to: { path: '^(services|test)/', pathNot: '^services/replica/src/testing/' },
     },
     {
       name: 'services-import-no-test',

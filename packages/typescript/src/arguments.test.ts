@@ -1,21 +1,22 @@
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { changeMembers, connect, type GroveClient } from './index';
-import { FakeServer } from './testing/fake-server';
 
 type Untyped = Record<string, (...args: unknown[]) => unknown>;
 
-const server = new FakeServer();
+let server: TestServer;
 let endpoints: string[];
 let client: GroveClient;
 
 beforeAll(async () => {
-  endpoints = [await server.listen()];
+  server = await TestServer.start();
+  endpoints = [server.endpoint];
   client = await connect({ endpoints });
   await client.create('/a', 'old');
 });
 
 afterAll(async () => {
   await client.close();
-  server.stop();
+  await server.stop();
 });
 
 const call = async (method: string, args: unknown[]): Promise<unknown> => await (client as unknown as Untyped)[method]?.(...args);

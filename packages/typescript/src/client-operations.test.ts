@@ -1,27 +1,20 @@
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { ErrorCode, GroveError, Right, anyone, connect, digestIdentity, ownAcl, type Child, type GroveClient } from './index';
-import { FakeServer } from './testing/fake-server';
 
 const none = new Uint8Array(0);
 const text = (value: string): Uint8Array => Buffer.from(value);
-let server: FakeServer;
+let server: TestServer;
 let client: GroveClient;
 
 beforeEach(async () => {
-  server = new FakeServer();
-  client = await connect({ endpoints: [await server.listen()] });
+  server = await TestServer.start();
+  client = await connect({ endpoints: [server.endpoint] });
 });
 
 afterEach(async () => {
   await client.close();
-  server.stop();
+  await server.stop();
 });
-
-async function failureOf(work: Promise<unknown>): Promise<unknown> {
-  return work.then(
-    () => null,
-    (error: unknown) => error,
-  );
-}
 
 describe('create', () => {
   test.each([
@@ -35,13 +28,13 @@ describe('create', () => {
   });
 
   test('rejects conflicting kinds without sending a request', async () => {
-    expect(await failureOf(client.create('/a', none, { ephemeral: true, ttlMs: 1 }))).toMatchObject({ name: 'BADARGUMENTS', path: '/a' });
+    await expect(client.create('/a', none, { ephemeral: true, ttlMs: 1 })).rejects.toMatchObject({ name: 'BADARGUMENTS', path: '/a' });
     expect(server.znodes.has('/a')).toBe(false);
   });
 
   test('creates missing parents with the same ACL', async () => {
     const acl = [{ rights: Right.read, identity: anyone }];
-    expect(await failureOf(client.create('/a/b/c', none))).toMatchObject({ name: 'NONODE' });
+    await expect(client.create('/a/b/c', none)).rejects.toMatchObject({ name: 'NONODE' });
     await client.create('/a/b/c', text('x'), { parents: true, acl });
     expect((await client.getAcl('/a')).acl).toEqual(acl);
     expect((await client.getData('/a/b')).data).toHaveLength(0);
@@ -50,7 +43,7 @@ describe('create', () => {
 
 test('delete removes a subtree and returns the number of deleted znodes', async () => {
   await client.create('/a/b/c', none, { parents: true });
-  expect(await failureOf(client.delete('/a'))).toMatchObject({ name: 'NOTEMPTY' });
+  await expect(client.delete('/a')).rejects.toMatchObject({ name: 'NOTEMPTY' });
   expect(await client.delete('/a', { subtree: true })).toMatchObject({ deleted: 3 });
   expect(server.znodes.size).toBe(1);
 });
@@ -89,16 +82,17 @@ describe('paginated children', () => {
   });
 
   test('stops fetching after an early break, and fails for a missing znode', async () => {
-    for await (const { name } of client.children('/p', { pageSize: 1 })) {
-      expect(name).toBe('00');
-      break;
-    }
-    expect(await failureOf(client.children('/none').next())).toMatchObject({ name: 'NONODE', path: '/none' });
+    const received = jest.spyOn(server, 'onOperation');
+    for await (const _ of client.children('/p', { pageSize: 1 })) break;
+    await client.sync();
+    expect(received.mock.calls).toMatchObject([[{ type: 'getChildren' }], [{ type: 'sync' }]]);
+    await expect(client.children('/none').next()).rejects.toMatchObject({ name: 'NONODE', path: '/none' });
   });
 
   test('sets the watch only once, when it fetches the first page', async () => {
+    const received = jest.spyOn(server, 'onOperation');
     for await (const page of client.getChildrenPages('/p', { pageSize: 10, watch: () => undefined })) expect(page.zxid).toBeGreaterThan(0);
-    expect([...server.tree.watches]).toEqual([`${client.sessionId} children /p`]);
+    expect(received.mock.calls.map(([operation]) => 'watch' in operation && operation.watch)).toEqual([true, false, false]);
   });
 });
 
@@ -114,19 +108,19 @@ describe('access control', () => {
     expect(digestIdentity('super', 'admin')).toEqual({ scheme: 'digest', id: 'super:xQJmxLMiHGwaqBvst5y6rkB6HQs=' });
     expect((await client.getAcl('/mine')).acl).toEqual([{ rights: Right.all, identity: digestIdentity('bob', 'secret') }]);
     const other = await connect({ endpoints: [client.endpoint ?? ''] });
-    expect(await failureOf(other.getData('/mine'))).toMatchObject({ name: 'NOAUTH', path: '/mine' });
+    await expect(other.getData('/mine')).rejects.toMatchObject({ name: 'NOAUTH', path: '/mine' });
     await other.close();
     const bob = await connect({ endpoints: [client.endpoint ?? ''], auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
     expect((await bob.getData('/mine')).data).toHaveLength(1);
     const { stat } = await bob.setAcl('/mine', [{ rights: Right.all, identity: anyone }], { version: 0 });
     expect(stat.aversion).toBe(1);
-    expect(await failureOf(bob.setAcl('/mine', ownAcl, { version: 0 }))).toMatchObject({ name: 'BADVERSION' });
+    await expect(bob.setAcl('/mine', ownAcl, { version: 0 })).rejects.toMatchObject({ name: 'BADVERSION' });
     await bob.close();
   });
 
   test('connect fails if a credential is rejected', async () => {
     const attempt = connect({ endpoints: [client.endpoint ?? ''], auth: [{ scheme: 'digest', credential: 'no colon' }] });
-    expect(await failureOf(attempt)).toMatchObject({ code: ErrorCode.AUTHFAILED, name: 'AUTHFAILED' });
+    await expect(attempt).rejects.toMatchObject({ code: ErrorCode.AUTHFAILED, name: 'AUTHFAILED' });
   });
 });
 
@@ -138,7 +132,7 @@ test('sets, lists and removes quotas; omitted limits are unlimited', async () =>
   ]);
   await client.removeQuota('/q');
   expect(await client.listQuotas('/q/n')).toEqual([]);
-  expect(await failureOf(client.removeQuota('/q'))).toMatchObject({ name: 'NONODE' });
+  await expect(client.removeQuota('/q')).rejects.toMatchObject({ name: 'NONODE' });
 });
 
 test('supports getAllChildrenNumber, getEphemerals and multiRead', async () => {
@@ -155,7 +149,7 @@ test('supports getAllChildrenNumber, getEphemerals and multiRead', async () => {
   expect(results).toMatchObject([
     { code: 0, result: { type: 'getData', data: text('deep') } },
     { code: ErrorCode.NONODE, result: null },
-    { code: 0, result: { type: 'getChildren', children: ['d', 'mine'] } },
+    { code: 0, result: { type: 'getChildren', children: ['mine', 'd'] } },
   ]);
 });
 
@@ -166,7 +160,7 @@ test('a multi supports checkNotExists and reads its own writes', async () => {
     { type: 'getData', path: '/lock' },
   ]);
   expect(results[2]?.result).toMatchObject({ type: 'getData', data: text('me') });
-  expect(await failureOf(client.multi([{ type: 'checkNotExists', path: '/lock' }]))).toMatchObject({ name: 'NODEEXISTS' });
+  await expect(client.multi([{ type: 'checkNotExists', path: '/lock' }])).rejects.toMatchObject({ name: 'NODEEXISTS' });
 });
 
 describe('watches', () => {
@@ -179,9 +173,9 @@ describe('watches', () => {
     await client.removeWatches('/w', { type: 'data' });
     expect(await client.checkWatches('/w', 'data')).toBe(false);
     expect(await client.checkWatches('/w')).toBe(true);
-    expect(await failureOf(client.removeWatches('/w', { type: 'data' }))).toBeInstanceOf(GroveError);
+    await expect(client.removeWatches('/w', { type: 'data' })).rejects.toBeInstanceOf(GroveError);
     await client.removeWatches('/w');
-    expect(server.tree.watches.size).toBe(0);
+    expect(server.engine.status().watches).toBe(0);
   });
 
   test('removing one listener keeps the others, including one still being added', async () => {
@@ -200,21 +194,21 @@ describe('watches', () => {
     await second.remove();
     expect([await has('data'), await has('persistent'), await has('persistentRecursive')]).toEqual([true, false, true]);
     // The client's own watch registry must still hold the data watch and the recursive watch. Verify this by removing both locally.
-    server.stop();
+    await server.stop();
     while (client.state === 'CONNECTED') await new Promise((resolve) => setTimeout(resolve, 5));
     await client.removeWatches('/w', { type: 'data', local: true });
     await client.removeWatches('/w', { type: 'persistentRecursive', local: true });
-    expect(await failureOf(client.removeWatches('/w', { local: true }))).toMatchObject({ name: 'NOWATCHER' });
+    await expect(client.removeWatches('/w', { local: true })).rejects.toMatchObject({ name: 'NOWATCHER' });
     await client.close(1);
   });
 
   test('removes watches locally while disconnected', async () => {
     await client.addWatch('/w', () => undefined);
-    server.stop();
+    await server.stop();
     while (client.state === 'CONNECTED') await new Promise((resolve) => setTimeout(resolve, 5));
-    expect(await failureOf(client.removeWatches('/w', { type: 'data', local: true }))).toMatchObject({ name: 'NOWATCHER' });
+    await expect(client.removeWatches('/w', { type: 'data', local: true })).rejects.toMatchObject({ name: 'NOWATCHER' });
     await client.removeWatches('/w', { local: true });
-    expect(await failureOf(client.removeWatches('/w', { local: true }))).toMatchObject({ name: 'NOWATCHER' });
+    await expect(client.removeWatches('/w', { local: true })).rejects.toMatchObject({ name: 'NOWATCHER' });
     await client.close(1);
   });
 });

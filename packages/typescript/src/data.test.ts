@@ -1,17 +1,18 @@
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { ErrorCode, connect, writeOnce, type DataInput, type GroveClient } from './index';
 import { bytesOf } from './data';
-import { FakeServer } from './testing/fake-server';
 
-const server = new FakeServer();
+let server: TestServer;
 let client: GroveClient;
 
 beforeAll(async () => {
-  client = await connect({ endpoints: [await server.listen()] });
+  server = await TestServer.start();
+  client = await connect({ endpoints: [server.endpoint] });
 });
 
 afterAll(async () => {
   await client.close();
-  server.stop();
+  await server.stop();
 });
 
 const five = Uint8Array.of(0, 1, 2, 3, 4);
@@ -59,8 +60,8 @@ test.each([
   await expect(client.create('/no', data)).rejects.toEqual(refused);
   await expect(client.setData('/no', data)).rejects.toEqual(refused);
   await expect(client.multi(parts)).rejects.toEqual(refused);
-  await expect(writeOnce(['127.0.0.1:1'], parts[0])).rejects.toEqual(refused);
-  await expect(writeOnce(['127.0.0.1:1'], { type: 'multi', parts })).rejects.toEqual(refused);
+  await expect(writeOnce([server.endpoint], parts[0])).rejects.toEqual(refused);
+  await expect(writeOnce([server.endpoint], { type: 'multi', parts })).rejects.toEqual(refused);
   await expect(client.addAuth('digest', data as string)).rejects.toThrow(`the credential is ${name}`);
   await expect(client.getData('/no')).rejects.toMatchObject({ code: ErrorCode.NONODE });
 });
@@ -87,6 +88,14 @@ describe('memory retained from a large message', () => {
   const heldBytes = (bytes: Uint8Array): number => bytes.buffer.byteLength;
   /** Small buffers are allocated from Node's buffer pool, whose size depends on the Node version. Allow a few extra bytes for alignment. */
   const poolBytesMax = Buffer.poolSize + 64;
+
+  test('is a few kilobytes for each small result of a large frame', async () => {
+    await client.create('/small', 'x'.repeat(100));
+    for (const { data } of await Promise.all(Array.from({ length: 500 }, () => client.getData('/small')))) {
+      expect(String(data)).toBe('x'.repeat(100));
+      expect(heldBytes(data)).toBeLessThanOrEqual(8 * 1024);
+    }
+  });
 
   test('is bounded for small data, children, pages and multiRead results', async () => {
     await client.create('/large', Buffer.alloc(500_000, 1));

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { credentialsOf, type Auth, type ConnectOptions } from './client-options';
 import { connect } from './connect';
 import { withEnvironment } from './environment';
 import { examine } from './replica-calls';
-import { FakeServer } from './testing/fake-server';
 
 const directory = mkdtempSync(join(tmpdir(), 'grove-environment-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -75,22 +75,16 @@ test.each([
 });
 
 test('connect without arguments uses the environment of the process', async () => {
-  const server = new FakeServer();
-  const endpoint = await server.listen();
-  jest.replaceProperty(process, 'env', { GROVE_ENDPOINTS: endpoint, GROVE_CHROOT: '/app' });
-  try {
-    await using client = await connect();
-    expect(client.chroot).toBe('/app');
-  } finally {
-    server.stop();
-  }
+  await using server = await TestServer.start();
+  jest.replaceProperty(process, 'env', { GROVE_ENDPOINTS: server.endpoint, GROVE_CHROOT: '/app' });
+  await using client = await connect();
+  expect(client.chroot).toBe('/app');
 });
 
 test('an unknown key in a credential is an error', async () => {
-  const server = new FakeServer();
-  const endpoints = await server.listen();
+  await using server = await TestServer.start();
+  const endpoints = server.endpoint;
   const auth = [{ scheme: 'password', credential: 'secret', user: 'bob' }];
   await expect(connect({ endpoints, auth })).rejects.toThrow('unknown option user; use scheme, credential');
   await expect(examine(endpoints, { auth })).rejects.toThrow('unknown option user; use scheme, credential');
-  server.stop();
 });

@@ -1,33 +1,17 @@
 import { eventLoopTime } from '@grove/test-kit';
+import { ErrorCode } from '@grove/wire';
+import { SUPERUSER, TestServer } from '@grove/replica/testing/test-server.testkit';
 import { saveSnapshot } from './save-snapshot';
-import { FakeServer, type FakeSnapshot } from './testing/fake-server';
 
 jest.useFakeTimers(eventLoopTime);
 
-const snapshot: FakeSnapshot = {
-  header: {
-    zxid: 7,
-    timeMs: 1_700_000_000_000,
-    digest: '00000000000000ab',
-    znodes: 5,
-    sessions: 0,
-    cluster: 'grove',
-    clusterId: '',
-    earlierClusterIds: [],
-    featureLevel: 2,
-    members: [],
-    bytes: 6,
-    version: '0.1.0',
-  },
-  chunks: [Buffer.from('one'), Buffer.from('two')],
-};
-
-let server: FakeServer;
+const beginning = [{ header: { zxid: 7 } }, { chunk: Buffer.from('one') }];
+let server: TestServer;
 let endpoint: string;
 
 beforeEach(async () => {
-  server = new FakeServer();
-  endpoint = await server.listen();
+  server = await TestServer.start();
+  ({ endpoint } = server);
 });
 afterEach(() => server.stop());
 
@@ -39,21 +23,22 @@ async function take(options = {}): Promise<string[]> {
 }
 
 test('returns the header and all chunks', async () => {
-  server.snapshot = snapshot;
-  expect((await saveSnapshot(endpoint)).header).toEqual(snapshot.header);
-  expect(await take({ auth: [{ scheme: 'digest', credential: 'super:secret' }] })).toEqual(['one', 'two']);
-  expect(server.snapshotUsers).toEqual(['', 'super:secret']);
+  await expect(take()).rejects.toMatchObject({ name: 'NOAUTH' });
+  const { header } = await saveSnapshot(endpoint, { auth: [{ scheme: 'digest', credential: SUPERUSER }] });
+  expect(header).toMatchObject({ cluster: 'grove', digest: server.engine.status().digest });
+  server.on.SaveSnapshot = () => [...beginning, { chunk: Buffer.from('two') }, { end: { chunks: 2, bytes: 6 } }];
+  expect(await take()).toEqual(['one', 'two']);
 });
 
 test('fails if the snapshot is interrupted or unsupported', async () => {
-  server.snapshot = { ...snapshot, breaksAfter: 1 };
-  await expect(take()).rejects.toMatchObject({ name: 'CONNECTIONLOSS', message: 'CONNECTIONLOSS: broken on purpose' });
-  server.snapshot = null;
+  server.on.SaveSnapshot = () => [...beginning, ErrorCode.CONNECTIONLOSS];
+  await expect(take()).rejects.toMatchObject({ name: 'CONNECTIONLOSS', message: 'CONNECTIONLOSS: scripted' });
+  server.on.SaveSnapshot = () => [ErrorCode.UNIMPLEMENTED];
   await expect(take()).rejects.toMatchObject({ name: 'UNIMPLEMENTED' });
 });
 
 test('times out on a stalled replica and supports cancellation', async () => {
-  server.snapshot = { ...snapshot, stopsAfter: 1 };
+  server.on.SaveSnapshot = () => [...beginning, 'stall'];
   await expect(take({ silenceMsMax: 100 })).rejects.toThrow(`${endpoint} sent nothing for 0.1 s`);
   const reason = new Error('enough');
   await expect(take({ signal: AbortSignal.abort(reason) })).rejects.toBe(reason);

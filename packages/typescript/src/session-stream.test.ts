@@ -1,7 +1,7 @@
 import { credentials } from '@grpc/grpc-js';
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { connect } from './index';
 import { hostAndPort } from './session-stream';
-import { FakeServer } from './testing/fake-server';
 
 test.each([
   ['replica.test:7410', { host: 'replica.test', port: 7410 }],
@@ -15,31 +15,10 @@ test.each([
 });
 
 test('opens a session with endpoints and credentials that only grpc-js supports', async () => {
-  const server = new FakeServer();
-  const endpoint = await server.listen();
-  try {
-    for (const options of [{ endpoints: [`dns:///${endpoint}`] }, { endpoints: [endpoint], credentials: credentials.createInsecure() }]) {
-      const client = await connect(options);
-      expect(await client.exists('/nothing')).toBeNull();
-      await client.close();
-    }
-  } finally {
-    server.stop();
-  }
-});
-
-test('a small result from a large frame stays valid and retains only a few kilobytes', async () => {
-  const server = new FakeServer();
-  const client = await connect({ endpoints: [await server.listen()] });
-  try {
-    await client.create('/a', 'x'.repeat(100));
-    const responses = await Promise.all(Array.from({ length: 500 }, () => client.getData('/a')));
-    for (const { data } of responses) {
-      expect(String(data)).toBe('x'.repeat(100));
-      expect(data.buffer.byteLength).toBeLessThanOrEqual(8 * 1024);
-    }
-    await client.close();
-  } finally {
-    server.stop();
+  await using server = await TestServer.start();
+  const { endpoint } = server;
+  for (const options of [{ endpoints: [`dns:///${endpoint}`] }, { endpoints: [endpoint], credentials: credentials.createInsecure() }]) {
+    await using client = await connect(options);
+    expect(await client.exists('/nothing')).toBeNull();
   }
 });

@@ -3,9 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ServerCredentials } from '@grpc/grpc-js';
+import { TestServer } from '@grove/replica/testing/test-server.testkit';
 import { ErrorCode, connect, serverInfo, tlsCredentials, watchStream, type TlsOptions } from './index';
-import { FakeServer } from './testing/fake-server';
 import { decodeSniName, sniNameFor } from './tls';
 import { currentPems } from './tls-options';
 
@@ -26,7 +25,7 @@ function certificate(name: string, subject: string, ca?: string): void {
 const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
 (hasOpenssl ? describe : describe.skip)('with certificates (needs openssl)', () => {
-  let server: FakeServer;
+  let server: TestServer;
   let endpoint: string;
 
   beforeAll(async () => {
@@ -37,13 +36,13 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     certificate('sibling', 'sibling', 'authority');
     certificate('replica', 'replica.test', 'intermediate');
     certificate('client', 'client.test', 'authority');
-    const pair = { private_key: readPem('replica.key'), cert_chain: Buffer.concat(['replica.pem', 'intermediate.pem'].map(readPem)) };
-    server = new FakeServer(ServerCredentials.createSsl(readPem('authority.pem'), [pair], true));
-    endpoint = await server.listen();
+    const cert = Buffer.concat(['replica.pem', 'intermediate.pem'].map(readPem));
+    server = await TestServer.start({ tls: { cert, key: readPem('replica.key'), ca: readPem('authority.pem') } });
+    ({ endpoint } = server);
   });
 
-  afterAll(() => {
-    server.stop();
+  afterAll(async () => {
+    await server.stop();
     rmSync(directory, { recursive: true, force: true });
   });
 
@@ -67,7 +66,7 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     await stream.live();
     await stream.return();
     await client.close();
-    expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
+    expect(await serverInfo(endpoint, { tls })).toMatchObject({ replica: 1 });
     const alone = watchStream('/a', { endpoints: [endpoint], credentials: tlsCredentials(tls) });
     await alone.live();
     await alone.return();
@@ -79,12 +78,12 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
   ])('trusts an intermediate CA without its root, given as %s', async (_, ca) => {
     const tls = { ...ca(), cert: readPem('client.pem'), key: readPem('client.key') };
     await (await connect({ endpoints: [endpoint], tls })).close();
-    expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
+    expect(await serverInfo(endpoint, { tls })).toMatchObject({ replica: 1 });
   });
 
   test('verifies the certificate against the IP address if there is no serverName', async () => {
     const { serverName: _left, ...tls } = trusted();
-    expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
+    expect(await serverInfo(endpoint, { tls })).toMatchObject({ replica: 1 });
   });
 
   test.each<[string, () => TlsOptions | null]>([

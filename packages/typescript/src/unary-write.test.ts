@@ -1,123 +1,70 @@
-import { Metadata, Server, ServerCredentials, status, type ServerUnaryCall, type StatusObject, type sendUnaryData } from '@grpc/grpc-js';
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, ErrorTrailer, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
-import { asBuffer, identity, methods } from './grpc-channel';
-import { FakeServer } from './testing/fake-server';
+import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
+import { TestServer, stoppedEndpoint, type Reply } from '@grove/replica/testing/test-server.testkit';
 import { writeOnce } from './unary-write';
 
 jest.useFakeTimers(eventLoopTime);
 
-type Handler = (done: sendUnaryData<Buffer>) => void;
+const creation = { type: 'create', path: '/a', data: '', kind: 'persistent', sequential: false } as const;
+const servers: TestServer[] = [];
 
-const SYNCED_ZXID = 41;
-const servers: Server[] = [];
+afterEach(() => Promise.all(servers.splice(0).map((server) => server.stop())));
 
-afterEach(() => {
-  for (const server of servers.splice(0)) server.forceShutdown();
-});
-
-/**
- * Starts a server that passes each Delete call to the next handler in the list. Once the list is exhausted, it keeps using the last
- * handler.
- */
-async function serve(handlers: Handler[], requestIds: string[]): Promise<string> {
-  const server = new Server();
+/** Starts a server whose first Create calls fail with `failures`. */
+async function serve(...failures: Reply<'Create'>[number][]): Promise<string> {
+  const server = await TestServer.start();
   servers.push(server);
-  const codec = { requestSerialize: identity, requestDeserialize: identity, responseSerialize: identity, responseDeserialize: identity };
-  server.addService(
-    { remove: { path: '/grove.v1.CoordinationService/Delete', requestStream: false, responseStream: false, ...codec } },
-    {
-      remove: (call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) => {
-        requestIds.push(Buffer.from(splitUnary('delete', call.request)?.requestId ?? []).toString('hex'));
-        expect(splitUnary('delete', call.request)?.zxidBeforeFirstAttempt).toBe(SYNCED_ZXID);
-        const handler = handlers.length > 1 ? handlers.shift() : handlers[0];
-        handler?.(done);
-      },
-    },
-  );
-  const info = asBuffer(new FakeServer().info());
-  server.addService(
-    {
-      info: { path: methods.serverInfo, requestStream: false, responseStream: false, ...codec },
-      sync: { path: '/grove.v1.CoordinationService/Sync', requestStream: false, responseStream: false, ...codec },
-    },
-    {
-      info: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, info),
-      sync: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, Buffer.of(15 << 3, SYNCED_ZXID)),
-    },
-  );
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
-      error === null ? resolve(bound) : reject(error),
-    );
-  });
-  return `127.0.0.1:${port}`;
+  server.on.Create = () => (failures.length > 0 ? failures.splice(0, 1) : undefined);
+  return server.endpoint;
 }
 
-function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 0, message = 'so', { retryable = true } = {}): Handler {
-  return (done) => {
-    const metadata = new Metadata();
-    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs });
-    metadata.set('grpc-status-details-bin', Buffer.from(details));
-    metadata.set(ErrorTrailer.name, reason);
-    if (retryable) metadata.set(ErrorTrailer.retryAfterMs, String(retryAfterMs));
-    done({ code: grpcCode, details: 'so', metadata });
-  };
-}
-
-const succeed: Handler = (done) => {
-  const response = answerToUnaryResponse('delete', encodeAnswer({ zxid: 7, code: 0, result: { type: 'delete', deleted: 1 } }));
-  done(null, asBuffer(response?.response ?? new Uint8Array(0)));
-};
-
-const removal = { type: 'delete', path: '/a', version: null } as const;
+const attempts = () => servers.flatMap((server) => server.requests('Create'));
 
 test('S45 retries a write with an unknown outcome on the next replica with the same request ID', async () => {
-  const ids: string[] = [];
-  const first = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN'), failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 30)], ids);
-  const second = await serve([failing(status.UNAVAILABLE, 'CONNECTIONLOSS'), succeed], ids);
-  await expect(writeOnce([first, second], removal)).resolves.toMatchObject({ zxid: 7 });
-  expect(ids).toHaveLength(4);
-  expect(new Set(ids).size).toBe(1);
-  expect(ids[0]).toHaveLength(32);
+  const first = await serve(ErrorCode.OUTCOMEUNKNOWN, { error: ErrorCode.THROTTLEDOP, retryAfterMs: 30 });
+  const second = await serve(ErrorCode.CONNECTIONLOSS);
+  const zxidBeforeFirstAttempt = servers[0]?.engine.appliedZxid;
+  await expect(writeOnce([first, second], creation)).resolves.toMatchObject({ result: { path: '/a' } });
+  const requestId = attempts()[0]?.call?.requestId;
+  expect(requestId).toHaveLength(16);
+  expect(attempts()).toMatchObject(Array(4).fill({ call: { requestId, zxidBeforeFirstAttempt } }));
 });
 
-test('S45 does not retry an error of the write itself', async () => {
-  const ids: string[] = [];
-  const endpoint = await serve([failing(status.NOT_FOUND, 'NONODE'), succeed], ids);
-  await expect(writeOnce([endpoint], removal)).rejects.toMatchObject({ code: ErrorCode.NONODE, path: '/a' });
-  expect(ids).toHaveLength(1);
-});
-
-test('does not retry an error that is marked as not retryable', async () => {
-  const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, 'any text', { retryable: false }), succeed], []);
-  await expect(writeOnce([endpoint], removal)).rejects.toThrow('any text');
+test.each([
+  ['S45 does not retry an error of the write itself', { error: ErrorCode.NONODE }],
+  ['does not retry an error that is marked as not retryable', { error: ErrorCode.OUTCOMEUNKNOWN, message: REQUEST_ID_FORGOTTEN }],
+])('%s', async (_, failure) => {
+  await expect(writeOnce([await serve(failure)], creation)).rejects.toMatchObject({ code: failure.error, path: '/a' });
+  expect(attempts()).toHaveLength(1);
 });
 
 test('a rejected credential leaves the outcome unknown only if an earlier attempt reached a replica', async () => {
-  const rejecting = await serve([failing(status.UNAUTHENTICATED, 'AUTHFAILED')], []);
-  const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN')], []);
-  await expect(writeOnce([unknown, rejecting], removal)).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN', cause: { name: 'AUTHFAILED' } });
-  servers.pop()?.forceShutdown();
-  await expect(writeOnce([unknown, rejecting], removal)).rejects.toMatchObject({ name: 'AUTHFAILED' });
+  const rejecting = await serve(ErrorCode.AUTHFAILED, ErrorCode.AUTHFAILED);
+  const unknown = await serve(ErrorCode.OUTCOMEUNKNOWN);
+  await expect(writeOnce([unknown, rejecting], creation)).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN', cause: { name: 'AUTHFAILED' } });
+  await expect(writeOnce([await stoppedEndpoint(), rejecting], creation)).rejects.toMatchObject({ name: 'AUTHFAILED' });
 });
 
-test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected', async () => {
-  // The retry delay that the server requests exceeds the timeout, so the client makes no further attempt.
-  const options = { timeoutMs: 5_000 };
+/** The retry delay exceeds the timeout, so the client makes no further attempt. */
+const throttled = { error: ErrorCode.THROTTLEDOP, retryAfterMs: 10_000 };
+
+test.each([
+  [[ErrorCode.OUTCOMEUNKNOWN, throttled], 'OUTCOMEUNKNOWN'],
+  [[ErrorCode.CONNECTIONLOSS, throttled], 'OUTCOMEUNKNOWN'],
+  [[throttled], 'THROTTLEDOP'],
+])('S45 gives up early after %j, and reports %s', async (failures, name) => {
   const startMs = Date.now();
-  const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 10_000)], []);
-  await expect(writeOnce([unknown], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
-  const lost = await serve([failing(status.UNAVAILABLE, 'CONNECTIONLOSS', 10_000)], []);
-  await expect(writeOnce([lost], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
-  // The outcome stays unknown even though the second attempt is rejected, because the first attempt may have been applied.
-  const refused = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN'), failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);
-  await expect(writeOnce([refused], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
-  const throttled = await serve([failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);
-  await expect(writeOnce([throttled], removal, options)).rejects.toMatchObject({ code: ErrorCode.THROTTLEDOP });
-  // In virtual time, none of the calls has waited for the timeout.
-  expect(Date.now() - startMs).toBeLessThan(options.timeoutMs);
+  await expect(writeOnce([await serve(...failures)], creation, { timeoutMs: 5_000 })).rejects.toMatchObject({ name });
+  expect(Date.now() - startMs).toBeLessThan(5_000);
 });
+
+test.each([ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS])(
+  'S45 reports OUTCOMEUNKNOWN if error %d lasts until the timeout',
+  async (code) => {
+    const endpoint = await serve(...Array<number>(20).fill(code));
+    await expect(writeOnce([endpoint], creation, { timeoutMs: 500 })).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN' });
+  },
+);
 
 test.each([
   [{ type: 'create', path: '/a', data: '' }, 'kind must be one of'],
@@ -128,5 +75,5 @@ test.each([
   [{ type: 'multi' }, 'parts must be an array'],
   [{ type: 'remove', path: '/a' }, 'type must be one of create, delete'],
 ])('names the field that %j lacks', async (operation, message) => {
-  await expect(writeOnce(['127.0.0.1:1'], operation as never)).rejects.toThrow(`the operation's ${message}`);
+  await expect(writeOnce([await serve()], operation as never)).rejects.toThrow(`the operation's ${message}`);
 });

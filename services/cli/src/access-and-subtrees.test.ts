@@ -1,7 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { digestIdentity } from '@grove/typescript';
+import { Right, anyone, digestIdentity } from '@grove/typescript';
+import type { Operation } from '@grove/wire';
+import { SUPERUSER } from '@grove/replica/testing/test-server.testkit';
 import { formatAcl, parseAcl } from './input/acl-text';
+import { TestClient } from '@grove/engine/testing/test-client';
 import { newCliFixture, ok, type CliFixture } from './run-grove.testkit';
 
 let fixture: CliFixture;
@@ -11,9 +14,7 @@ beforeEach(async () => {
   fixture = await newCliFixture();
 });
 
-afterEach(() => {
-  fixture.stop();
-});
+afterEach(() => fixture.stop());
 
 const bob = ['--auth', 'digest:bob:secret'];
 
@@ -50,7 +51,7 @@ describe('ACLs and authentication', () => {
     expect(await grove('--output', 'json', 'acl', 'get', '/mine')).toEqual(
       ok(`${JSON.stringify({ path: '/mine', acl: [{ scheme: 'world', id: 'anyone', rights: 'r' }] }, null, 2)}\n`),
     );
-    expect((await grove('acl', 'set', '/mine', 'world:anyone:r', '-v', '0')).err).toContain('BADVERSION');
+    expect((await grove('--auth', `digest:${SUPERUSER}`, 'acl', 'set', '/mine', 'world:anyone:r', '-v', '0')).err).toContain('BADVERSION');
   });
 
   test('acl set -R updates all descendants, and acl get -s shows the ACL version', async () => {
@@ -63,15 +64,13 @@ describe('ACLs and authentication', () => {
 
   test("acl set -R skips a znode that is deleted meanwhile, and does not overwrite a concurrent change of the root's ACL", async () => {
     await grove('create', '-p', '/a/b/c');
-    const { tree } = fixture.server;
-    const perform = tree.perform.bind(tree);
-    let interfere = (): unknown => tree.znodes.delete('/a/b/c');
-    jest.spyOn(tree, 'perform').mockImplementation((operation, sessionId) => {
-      if (operation.type === 'setAcl') interfere();
-      return perform(operation, sessionId);
-    });
+    const other = new TestClient(fixture.server.cluster).open(1);
+    const interfere = (interference: Operation): void => {
+      fixture.server.onOperation = ({ type }) => type === 'setAcl' && other.do(interference);
+    };
+    interfere({ type: 'delete', path: '/a/b/c', version: null });
     expect(JSON.parse((await grove('acl', 'set', '-R', '/a', 'world:anyone:ra', '--json')).out)).toEqual({ path: '/a', changed: 2 });
-    interfere = () => Object.assign(tree.znodes.get('/a') ?? {}, { aversion: 2 });
+    interfere({ type: 'setAcl', path: '/a', acl: [{ rights: Right.read | Right.admin, identity: anyone }], aversion: null });
     expect((await grove('acl', 'set', '-R', '/a', 'world:anyone:cdrwa', '-v', '1')).err).toContain('BADVERSION');
     expect(await grove('acl', 'get', '/a')).toEqual(ok('world:anyone:ra\n'));
   });
@@ -84,7 +83,7 @@ describe('ACLs and authentication', () => {
   test.each([
     [['--auth', 'digest:nobody', 'whoami'], 2, 'grove: --auth digest: must be followed by USER:PASSWORD'],
     [['--auth', 'bob', 'whoami'], 2, 'grove: --auth requires SCHEME:CREDENTIAL'],
-    [['--auth', 'kerberos:secret', 'whoami'], 1, 'grove: AUTHFAILED ('],
+    [['--auth', 'kerberos:secret', 'whoami'], 1, 'grove: AUTHFAILED: unsupported authentication scheme'],
     [['acl', 'set', '/', 'nonsense'], 2, 'grove: invalid ACL "nonsense"'],
     [['--tls-cert', 'x', 'ls', '/'], 2, 'grove: --tls-cert and --tls-key must be used together'],
     [['--tls-ca', '/none/such', 'ls', '/'], 2, 'grove: --tls-ca: ENOENT'],
@@ -144,19 +143,23 @@ describe('znode kinds and subtrees', () => {
   test("rm -r uses one write, or several if the subtree exceeds the server's limit", async () => {
     await grove('create', '-p', '/d/e/f');
     expect(JSON.parse((await grove('rm', '-r', '/d', '--output', 'json')).out)).toEqual([{ path: '/d', deleted: 3 }]);
-    for (let index = 0; index < 4; index++) await grove('create', '-p', `/d/${index}/below/deep`);
-    fixture.server.tree.maxSubtreeDeletions = 2;
-    expect(JSON.parse((await grove('rm', '-r', '/d', '--output', 'json')).out)).toEqual([{ path: '/d', deleted: 13 }]);
+    const parts = Array.from({ length: 3_334 }, (_, index) => ({ op: 'create', path: `/d/${index}/below/deep`, parents: true }));
+    await fixture.run(['multi', '-'], { stdin: JSON.stringify(parts) });
+    expect(JSON.parse((await grove('rm', '-r', '/d', '--output', 'json')).out)).toEqual([{ path: '/d', deleted: 10_003 }]);
     expect(fixture.server.znodes.size).toBe(1);
     expect((await grove('rm', '-r', '/d')).err).toContain('NONODE');
   });
 
   test('ls lists children that span several pages', async () => {
-    const parts = Array.from({ length: 1_050 }, (_, index) => ({ op: 'create', path: `/n${String(index).padStart(4, '0')}` }));
+    const parts = Array.from({ length: 1_050 }, (_, index) => ({
+      op: 'create',
+      path: `/p/n${String(index).padStart(4, '0')}`,
+      parents: true,
+    }));
     await fixture.run(['multi', '-'], { stdin: JSON.stringify(parts) });
-    const names = parts.map(({ path }) => path.slice(1));
-    expect((await grove('ls', '/')).out).toBe(names.map((name) => `${name}\n`).join(''));
-    expect((await grove('ls', '-R', '/')).out.split('\n')).toHaveLength(1_052);
+    const names = parts.map(({ path }) => path.slice('/p/'.length));
+    expect((await grove('ls', '/p')).out).toBe(names.map((name) => `${name}\n`).join(''));
+    expect((await grove('ls', '-R', '/p')).out.split('\n')).toHaveLength(1_052);
   });
 
   test('getEphemerals lists ephemeral znodes with their sessions', async () => {

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { SavedState, openBackup, writeBackup } from '@grove/backup';
 import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { Feature } from '@grove/tree';
-import type { FakeSnapshot } from '@grove/typescript/testing/fake-server';
+import { SUPERUSER, TestServer, stoppedEndpoint, type Reply } from '@grove/replica/testing/test-server.testkit';
+import type { SavedSnapshotHeader } from '@grove/wire';
 import { TreeDriver } from '@grove/tree/testing/tree-driver';
 import { compareRestored } from './commands/backup/compare-restored';
 import { Progress } from './output/progress';
@@ -21,7 +22,7 @@ const backup = (args: readonly string[], options?: RunOptions): Promise<RunResul
 beforeEach(async () => {
   fixture = await newCliFixture();
   file = join(fixture.directory, 'saved');
-  fixture.server.snapshot = snapshotOf(sample());
+  fixture.server.on.SaveSnapshot = () => sampleReply();
 });
 afterEach(() => fixture.stop());
 
@@ -42,7 +43,7 @@ function sample(): TreeDriver {
   return driver;
 }
 
-function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
+function snapshotOf({ tree, timeMs }: TreeDriver): { readonly header: SavedSnapshotHeader; readonly chunks: Uint8Array[] } {
   const cursor = tree.beginSnapshot();
   const chunks: Uint8Array[] = [];
   for (let chunk = cursor.next(200); chunk !== null; chunk = cursor.next(200)) chunks.push(chunk);
@@ -63,13 +64,24 @@ function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
   return { header, chunks };
 }
 
+function sampleReply(cluster = 'grove'): Reply<'SaveSnapshot'> {
+  const { header, chunks } = snapshotOf(sample());
+  return [
+    { header: { ...header, cluster } },
+    ...chunks.map((chunk) => ({ chunk })),
+    { end: { chunks: chunks.length, bytes: header.bytes } },
+  ];
+}
+
+const midway = (ending: number | 'stall') => (): Reply<'SaveSnapshot'> => [...sampleReply().slice(0, 3), ending];
+
 describe('grove backup save', () => {
   test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
-    const ran = await fixture.run(['--auth', 'digest:super:secret', 'backup', 'save', file]);
+    const ran = await fixture.run(['--auth', `digest:${SUPERUSER}`, 'backup', 'save', file]);
     expect(ran).toEqual(
       ok(expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string),
     );
-    expect(fixture.server.snapshotUsers).toEqual(['super:secret']);
+    expect(fixture.server.requests('SaveSnapshot')).toMatchObject([{ call: { credentials: [{ credential: text(SUPERUSER) }] } }]);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect((await backup(['verify', file])).out).toContain('saved is intact');
     expect(readFileSync(file, 'latin1').slice(0, 12)).toBe('Grove backup');
@@ -87,24 +99,20 @@ describe('grove backup save', () => {
   });
 
   test('prefers a follower to the leader, and fails over if a replica fails midway', async () => {
-    const follower = await newCliFixture();
-    try {
-      follower.server.role = 'follower';
-      follower.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
-      const ran = await backup(['save', file], { endpoints: `127.0.0.1:1,${fixture.endpoint},${follower.endpoint}` });
-      expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${fixture.endpoint}`) as string });
-      expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
-      expect(readdirSync(fixture.directory)).toEqual(['saved']);
-    } finally {
-      follower.stop();
-    }
+    await using follower = await TestServer.start();
+    follower.on.Status = () => [{ ...follower.engine.status(), role: 'follower' }];
+    follower.on.SaveSnapshot = midway(ErrorCode.CONNECTIONLOSS);
+    const ran = await backup(['save', file], { endpoints: `${await stoppedEndpoint()},${fixture.endpoint},${follower.endpoint}` });
+    expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${fixture.endpoint}`) as string });
+    expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: scripted\n`);
+    expect(readdirSync(fixture.directory)).toEqual(['saved']);
   });
 
   test.each([
-    ['that does not support snapshots', null, 'UNIMPLEMENTED'],
-    ['that fails midway', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
-  ])('leaves no file behind if the only replica is one %s', async (_description, scenario, name) => {
-    fixture.server.snapshot = scenario === null ? null : { ...snapshotOf(sample()), ...scenario };
+    ['that does not support snapshots', () => [ErrorCode.UNIMPLEMENTED], 'UNIMPLEMENTED'],
+    ['that fails midway', midway(ErrorCode.CONNECTIONLOSS), 'CONNECTIONLOSS'],
+  ])('leaves no file behind if the only replica is one %s', async (_description, script, name) => {
+    fixture.server.on.SaveSnapshot = script;
     const ran = await backup(['save', file]);
     expect(ran).toMatchObject({
       code: 1,
@@ -116,7 +124,7 @@ describe('grove backup save', () => {
   });
 
   test('leaves no file behind after Ctrl-C', async () => {
-    fixture.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
+    fixture.server.on.SaveSnapshot = midway('stall');
     const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
     const saving = backup(['save', file], { interrupted });
     while (readdirSync(fixture.directory).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -133,7 +141,7 @@ describe('grove backup save', () => {
   });
 
   test('does not append a second backup to a stream after a replica fails midway', async () => {
-    fixture.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
+    fixture.server.on.SaveSnapshot = midway(ErrorCode.CONNECTIONLOSS);
     const ran = await backup(['save', '-'], { endpoints: `${fixture.endpoint},${fixture.endpoint}` });
     expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('is incomplete: CONNECTIONLOSS') as string });
     expect(ran.out.match(/^Grove backup/gm)).toHaveLength(1);
@@ -162,8 +170,7 @@ describe('grove backup save', () => {
   test('--dir with --keep retains the newest backups', async () => {
     const directory = join(fixture.directory, 'daily');
     for (let day = 0; day < 4; day++) {
-      const saved = snapshotOf(sample());
-      fixture.server.snapshot = { ...saved, header: { ...saved.header, cluster: day === 0 ? 'other' : 'grove' } };
+      fixture.server.on.SaveSnapshot = () => sampleReply(day === 0 ? 'other' : 'grove');
       jest.spyOn(Date, 'now').mockReturnValue(Date.now() + day * 86_400_000);
       const ran = await backup(['save', '--dir', directory, '--keep', '2', '--output', 'json']);
       jest.restoreAllMocks();
@@ -280,8 +287,9 @@ describe('grove backup drill', () => {
 
 describe('grove backup restore', () => {
   const saved = (path: string): Record<string, unknown> => {
-    const { data, kind, ttlMs, acl, noData } = fixture.server.znodes.get(path) ?? {};
-    return { data: Buffer.from(data ?? []).toString(), kind, ttlMs, acl, noData };
+    const { data = [], stat, noData } = fixture.server.znodes.get(path) ?? {};
+    const acl = fixture.server.engine.diagnosis.read({ type: 'getAcl', path })?.acl;
+    return { ...stat, data: Buffer.from(data).toString(), acl, noData };
   };
 
   beforeEach(async () => {
@@ -304,7 +312,7 @@ describe('grove backup restore', () => {
     expect(saved('/app/short')).toMatchObject({ kind: 'ttl', ttlMs: 60_000 });
     expect(fixture.server.znodes.has('/app/alive')).toBe(false);
     const info = { replica: 1, ranges: [], bytes: 0, maxBytes: 1, retentionMs: 1, inactiveReason: '', purgedZxid: 0 };
-    fixture.server.history.info = () => [info];
+    fixture.server.on.GetHistoryInfo = () => [info];
     expect((await backup(['restore', file, '/app', '/copy', '--output', 'json'])).out).toContain('"created": 5');
     expect(saved('/copy/config')).toMatchObject({ data: '{"port":80}' });
     expect(await backup(['restore', file, '/app', '/none/copy'])).toMatchObject({
@@ -333,7 +341,9 @@ describe('grove backup restore', () => {
     expect(completed.err).toContain('create 3 znodes with 0 bytes of data; keep 2 existing znodes');
     expect(saved('/app/config')).toMatchObject({ data: 'mine' });
 
-    const forced = await backup(['restore', file, '/app', '--force']);
+    // The saved ACL of /app/config admits only bob.
+    const forced = await backup(['restore', file, '/app', '--force', '--auth', `digest:${SUPERUSER}`]);
+    expect(forced.code).toBe(0);
     expect(forced.err).toMatch(/Z: overwrite 2 znodes that differ; keep 3 existing/);
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
     expect(saved('/app/new')).toMatchObject({ data: 'mine' });

@@ -3,17 +3,18 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { ErrorCode, type Change, type Moment, type RestoreAction, type RestoreStep } from '@grove/wire';
-import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory } from '@grove/typescript/testing/fake-history';
+import type { Scripts } from '@grove/replica/testing/test-server.testkit';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '@grove/typescript/testing/fake-history';
 import { commandLine } from './output/command-line';
 import { isoTime } from './output/times';
 import { newCliFixture, type CliFixture } from './run-grove.testkit';
 
 let cli: CliFixture;
-let history: FakeHistory;
+let on: Scripts;
 
 beforeEach(async () => {
   cli = await newCliFixture();
-  ({ history } = cli.server);
+  ({ on } = cli.server);
 });
 afterEach(() => cli.stop());
 
@@ -21,7 +22,7 @@ const timeOf = (zxid: number): string => isoTime(fakePoint(zxid).timeMs);
 
 describe('log', () => {
   const serve = (changes: readonly Change[], hasMore = false): void => {
-    history.changes = () => [{ changes, range: fakeRange(2, 9), hasMore }];
+    on.ListChanges = () => [{ changes, range: fakeRange(2, 9), hasMore }];
   };
   const set = (before: string | Uint8Array, after: string | Uint8Array): Partial<Change> => ({
     before: fakePastZnode('/a', before),
@@ -76,7 +77,7 @@ describe('log', () => {
 
   test('fails if it has nothing to show of a znode that the caller may not read', async () => {
     const client = await cli.connect();
-    await client.create('/private', '', { acl: [{ rights: 31, identity: { scheme: 'digest', id: 'ann:hash' } }] });
+    await client.create('/private', '', { acl: [{ rights: 31, identity: { scheme: 'digest', id: `ann:${'a'.repeat(27)}=` } }] });
     await client.close();
     serve([]);
     const { code, err } = await cli.run(['log', '-r', '/private']);
@@ -87,13 +88,13 @@ describe('log', () => {
   });
 
   test('adds no hint about paths to an error about another argument', async () => {
-    history.changes = () => [ErrorCode.BADARGUMENTS];
+    on.ListChanges = () => [ErrorCode.BADARGUMENTS];
     const { code, err } = await cli.run(['log', '/a', '--writer', 'ann']);
     expect([code, err.includes('BADARGUMENTS'), err.includes('absolute')]).toEqual([1, true, false]);
   });
 
   test('fails if no replica retains the end of the period', async () => {
-    history.changes = () => [ErrorCode.COMPACTED];
+    on.ListChanges = () => [ErrorCode.COMPACTED];
     const { code, out, err } = await cli.run(['log', '/a', '--until', '1', '--json']);
     expect([code, out, err]).toEqual([1, '', expect.stringContaining('grove history status')]);
   });
@@ -107,7 +108,7 @@ test.each([
 ])('%j reads a past state with --at', async (args, out) => {
   const root = fakePastZnode('/a', 'old');
   const znodes = [{ ...root, stat: root.stat && { ...root.stat, numChildren: 2 } }, fakePastZnode('/a/c', 'x'), fakePastZnode('/a/b')];
-  history.readAt = () => [{ at: fakePoint(3), znodes }];
+  on.ReadAt = () => [{ at: fakePoint(3), znodes }];
   expect(await cli.run([...args, '--at', timeOf(4)])).toEqual({ code: 0, out, err: `as of ${timeOf(4)} (zxid 3)\n` });
 });
 
@@ -122,21 +123,20 @@ test.each([
   [['history', 'purge']],
 ])('%j is a usage error', async (args) => {
   expect(await cli.run(args)).toMatchObject({ code: 2, out: '' });
-  expect(history.calls).toEqual([]);
+  expect(cli.server.historyCalls).toEqual([]);
 });
 
 describe('restore', () => {
   beforeEach(() => {
-    history.changes = () => [{ changes: [], range: fakeRange(0, 9), hasMore: false }];
+    on.ListChanges = () => [{ changes: [], range: fakeRange(0, 9), hasMore: false }];
   });
   const stepsOf = (actions: readonly RestoreAction[]): RestoreStep[] =>
     actions.map((action, at) => ({ path: `/a/${at}`, action, reason: '' }));
   const serve = (planned: readonly RestoreAction[], done = planned): void => {
-    history.readAt = () => [{ at: fakePoint(3), znodes: [fakePastZnode('/a')] }];
-    history.restore = ({ dryRun }) => [{ range: fakeRange(3, dryRun ? 8 : 9), steps: stepsOf(dryRun ? planned : done) }];
+    on.ReadAt = () => [{ at: fakePoint(3), znodes: [fakePastZnode('/a')] }];
+    on.Restore = ({ dryRun }) => [{ range: fakeRange(3, dryRun ? 8 : 9), steps: stepsOf(dryRun ? planned : done) }];
   };
-  const writes = (): unknown[] =>
-    history.calls.map(({ request }) => request).filter((each) => (each as { dryRun?: boolean }).dryRun === false);
+  const writes = (): unknown[] => cli.server.requests('Restore').filter(({ dryRun }) => !dryRun);
 
   test('previews, then restores the same state against the previewed one', async () => {
     serve(['create', 'keepNewer']);
@@ -170,7 +170,7 @@ describe('restore', () => {
 
   test('fails if the path did not exist at the moment', async () => {
     serve([]);
-    history.readAt = () => [ErrorCode.NONODE];
+    on.ReadAt = () => [ErrorCode.NONODE];
     expect(await cli.run(['restore', '/a', '--at', '3'])).toMatchObject({
       code: 1,
       err: expect.stringMatching(/NONODE: \/a.*`grove log PATH` shows when it was created/) as string,
@@ -196,16 +196,14 @@ describe('restore', () => {
         fakeChange(5 - at, { type: 'deleted', path, after: null, sessionId: at === 0 ? 7 : childSession }),
       );
       const zxidOf = (moment: Moment | null): number => (moment !== null && 'zxid' in moment ? moment.zxid : 9);
-      history.changes = ({ recursive, until }) => [
+      on.ListChanges = ({ recursive, until }) => [
         {
           changes: changes.slice(0, recursive ? 3 : 1).filter(({ zxid }) => zxid <= zxidOf(until)),
           range: fakeRange(0, 9),
           hasMore: false,
         },
       ];
-      history.restore = ({ at }) => [
-        { range: fakeRange(zxidOf(at), 9), steps: stepsOf(Array<RestoreAction>(5 - zxidOf(at)).fill('create')) },
-      ];
+      on.Restore = ({ at }) => [{ range: fakeRange(zxidOf(at), 9), steps: stepsOf(Array<RestoreAction>(5 - zxidOf(at)).fill('create')) }];
     };
 
     test('fails, and prints the command that undoes the whole recursive deletion', async () => {
@@ -238,7 +236,7 @@ describe('restore', () => {
 
   test('prints the command that continues after Ctrl-C', async () => {
     const interrupted = new Promise<void>((interrupt) => {
-      history.restore = ({ dryRun }) => {
+      on.Restore = ({ dryRun }) => {
         if (!dryRun) interrupt();
         return dryRun ? [{ range: fakeRange(3, 8), steps: stepsOf(['create']) }] : ['stall'];
       };
@@ -256,7 +254,7 @@ describe('a recursive delete', () => {
   };
 
   test('prints its undo command, without credentials', async () => {
-    history.info = () => [info];
+    on.GetHistoryInfo = () => [info];
     await fill(100);
     const { out, err } = await cli.run(['rm', '-r', '/a', '--json', '--auth', 'digest:bob:secret']);
     const [{ undo }] = JSON.parse(out) as [{ readonly undo: string }];
@@ -265,28 +263,26 @@ describe('a recursive delete', () => {
   });
 
   test('names the state before its first write if it takes several', async () => {
-    history.info = () => [info];
-    cli.server.tree.maxSubtreeDeletions = 10;
-    await fill(100);
+    on.GetHistoryInfo = () => [info];
+    await fill(10_000);
+    const filledZxid = cli.server.engine.appliedZxid;
     const { out } = await cli.run(['rm', '-r', '/a', '--json']);
-    // Before the first deletion, the command opens a session and tries to delete the whole subtree. Then come 101 deletions and a close.
-    expect(JSON.parse(out)).toMatchObject([
-      { deleted: 101, undo: expect.stringContaining(`--at ${cli.server.tree.zxid - 102} `) as string },
-    ]);
+    // Before the first deletion, the command opens a session and tries to delete the whole subtree.
+    expect(JSON.parse(out)).toMatchObject([{ deleted: 10_001, undo: expect.stringContaining(`--at ${filledZxid + 2} `) as string }]);
   });
 
   test('prints one undo command for descendants and their parent', async () => {
-    history.info = () => [info];
+    on.GetHistoryInfo = () => [info];
     await fill(100);
     const { err } = await cli.run(['rm', '-r', ...Array.from({ length: 100 }, (_, at) => `/a/${at}`), '/a']);
-    expect(err).toBe(`to undo, run:\n  grove restore /a --at ${cli.server.tree.zxid - 102} --endpoints ${cli.endpoint}\n`);
+    expect(err).toBe(`to undo, run:\n  grove restore /a --at ${cli.server.engine.appliedZxid - 102} --endpoints ${cli.endpoint}\n`);
   });
 
   test.each([
     ['is small', 5, info],
     ['is not recorded', 100, { ...info, inactiveReason: 'disabled' }],
   ])('prints no undo command if it %s', async (_name, children, served) => {
-    history.info = () => [served];
+    on.GetHistoryInfo = () => [served];
     await fill(children);
     expect(await cli.run(['rm', '-r', '/a'])).toEqual({ code: 0, out: '', err: '' });
   });

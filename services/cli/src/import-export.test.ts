@@ -13,12 +13,12 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await client.close();
-  grove.stop();
+  await grove.stop();
 });
 
 function contentsOf(root: string): Record<string, string> {
   const below = [...grove.server.znodes].filter(([path]) => path.startsWith(`${root}/`));
-  return Object.fromEntries(below.map(([path, { data }]) => [path.slice(root.length), Buffer.from(data).toString()]));
+  return Object.fromEntries(below.map(([path, { data }]) => [path.slice(root.length), data.toString()]));
 }
 
 describe('znode names that are too long for the file system', () => {

@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventLoopTime } from '@grove/test-kit';
-import type { FakeServer } from '@grove/typescript/testing/fake-server';
+import { TestServer, stoppedEndpoint } from '@grove/replica/testing/test-server.testkit';
 import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 jest.useFakeTimers(eventLoopTime);
 
 let fixture: CliFixture;
-let server: FakeServer;
+let server: TestServer;
 let endpoint: string;
 let directory: string;
 
@@ -16,9 +16,7 @@ beforeEach(async () => {
   ({ server, endpoint, directory } = fixture);
 });
 
-afterEach(() => {
-  fixture.stop();
-});
+afterEach(() => fixture.stop());
 
 const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(args, options);
 
@@ -61,8 +59,8 @@ describe('subcommands', () => {
     expect(await grove(['--output', 'json', 'get', '/a'])).toEqual(
       ok('{\n  "path": "/a",\n  "data": "from stdin",\n  "encoding": "utf8"\n}\n'),
     );
-    expect(await grove(['ls', '/'])).toEqual(ok('a\n'));
-    expect(await grove(['ls', '-R', '/', '--output', 'json'])).toEqual(ok('[\n  "/",\n  "/a",\n  "/a/n-0000000000"\n]\n'));
+    expect(await grove(['ls', '/'])).toEqual(ok('a\nzookeeper\n'));
+    expect(await grove(['ls', '-R', '/a', '--output', 'json'])).toEqual(ok('[\n  "/a",\n  "/a/n-0000000000"\n]\n'));
     expect(await grove(['exists', '/a'])).toEqual(ok('true\n'));
     expect(await grove(['exists', '/none'])).toEqual({ code: 1, out: 'false\n', err: '' });
     expect((await grove(['stat', '/a'])).out).toMatch(/^czxid +\d+\n(.+\n)+version +1\n/m);
@@ -93,10 +91,11 @@ describe('subcommands', () => {
   });
 
   test('status shows every endpoint and fails if one does not respond', async () => {
-    const both = await grove(['status'], { endpoints: `${endpoint},127.0.0.1:1` });
+    const stopped = await stoppedEndpoint();
+    const both = await grove(['status'], { endpoints: `${endpoint},${stopped}` });
     expect(both.code).toBe(1);
-    expect(both.out).toMatch(/^ENDPOINT .*\n127\.0\.0\.1:\d+ +1 +leader +3 +1 /);
-    expect(both.err).toContain('127.0.0.1:1');
+    expect(both.out).toMatch(/^ENDPOINT .*\n127\.0\.0\.1:\d+ +1 +leader +1 +1 /);
+    expect(both.err).toContain(stopped);
     expect((await grove(['status', '--output', 'json'])).code).toBe(0);
   });
 
@@ -106,24 +105,21 @@ describe('subcommands', () => {
 
   test('watch prints events and exits cleanly on Ctrl-C', async () => {
     const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
+    server.on.Watch = () => [{ zxid: 29 }, { events: [{ type: 'dataChanged', path: '/w/x', zxid: 30 }], zxid: 30 }, 'stall'];
     const watching = grove(['watch', '-r', '/w'], { interrupted, onOutput: interrupt });
-    while (server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-    server.sendWatchResponse([{ type: 'dataChanged', path: '/w/x', zxid: 30, cursor: Uint8Array.of(1) }], 30, Uint8Array.of(1));
     expect(await watching).toEqual(ok('30  data changed  /w/x\n'));
   });
 
   test('watch prints the requested values and marks those that the server no longer has', async () => {
-    const watching = grove(['watch', '-d', '-p', '-n', '2', '/w']);
-    while (server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-    expect(server.watchRequests[0]).toMatchObject({ withData: true, withPreviousData: true });
-    const cursor = Uint8Array.of(1);
     const values = { data: Buffer.from('new'), previousData: Buffer.from('old') };
     const events = [
-      { type: 'dataChanged', path: '/w', zxid: 30, cursor, ...values },
-      { type: 'deleted', path: '/w', zxid: 31, cursor, previousDataAbsent: true },
+      { type: 'dataChanged', path: '/w', zxid: 30, ...values },
+      { type: 'deleted', path: '/w', zxid: 31, previousDataAbsent: true },
     ] as const;
-    server.sendWatchResponse(events, 31, cursor);
+    server.on.Watch = () => [{ zxid: 29 }, { events, zxid: 31 }, 'stall'];
+    const watching = grove(['watch', '-d', '-p', '-n', '2', '/w']);
     expect(await watching).toEqual(ok('30  data changed  /w  now "new"  before "old"\n31  deleted  /w  before (no longer held)\n'));
+    expect(server.requests('Watch')).toMatchObject([{ withData: true, withPreviousData: true }]);
   });
 
   test('create --ephemeral keeps the znode until Ctrl-C', async () => {
@@ -160,9 +156,9 @@ describe('errors', () => {
   });
 
   test('the error names the endpoints if no replica is reachable', async () => {
-    const ran = await grove(['--timeout', '0.3', 'ls', '/'], { endpoints: '127.0.0.1:1' });
+    const ran = await grove(['--timeout', '0.3', 'ls', '/'], { endpoints: await stoppedEndpoint() });
     expect(ran.code).toBe(1);
-    expect(ran.err).toMatch(/^grove: CONNECTIONLOSS: .*127\.0\.0\.1:1.*grove start.*\n$/);
+    expect(ran.err).toMatch(/^grove: CONNECTIONLOSS: .*127\.0\.0\.1:\d+.*grove start.*\n$/);
   });
 
   test('--help and completion show one name per command, in lower case', async () => {
@@ -237,14 +233,15 @@ describe('import and export', () => {
 
   test('writes nothing if any file fails validation', async () => {
     const source = makeSource();
-    server.maxDataBytes = 30;
-    expect(await grove(['import', source, '/s'])).toMatchObject({
+    await using small = await TestServer.start({ engine: { maxDataBytes: 30 } });
+    const options = { endpoints: small.endpoint };
+    expect(await grove(['import', source, '/s'], options)).toMatchObject({
       code: 1,
       err: expect.stringMatching(/f30 is 31 bytes, but the znode size limit is 30/) as string,
     });
     writeFileSync(join(source, 'bell\u0007'), '');
-    expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringContaining('U+0007') as string });
-    expect(server.znodes.size).toBe(1);
+    expect(await grove(['import', source, '/s'], options)).toMatchObject({ code: 1, err: expect.stringContaining('U+0007') as string });
+    expect(small.znodes.size).toBe(1);
     expect((await grove(['import', join(directory, 'none'), '/s'])).code).toBe(2);
   });
 
@@ -316,10 +313,11 @@ describe('import and export', () => {
   });
 
   test('the error names the unreachable ZooKeeper servers and a remedy', async () => {
-    const ran = await grove(['--timeout', '0.1', 'import', '--once', '--from', 'zookeeper://127.0.0.1:9,127.0.0.1:10/a']);
+    const servers = await Promise.all([stoppedEndpoint(), stoppedEndpoint()]);
+    const ran = await grove(['--timeout', '0.1', 'import', '--once', '--from', `zookeeper://${servers.join()}/a`]);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toMatch(
-      /^grove: could not connect to ZooKeeper within 0.1 s \(.*127.0.0.1:9: .*\)\. Check that ZooKeeper is running.*\n$/,
+      /^grove: could not connect to ZooKeeper within 0.1 s \(.*127.0.0.1:\d+: .*\)\. Check that ZooKeeper is running.*\n$/,
     );
   });
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type GroveClient } from '@grove/typescript';
-import { FakeServer } from '@grove/typescript/testing/fake-server';
+import { TestServer, type TestServerOptions } from '@grove/replica/testing/test-server.testkit';
 import { run } from './program';
 import type { Terminal } from './output/terminal';
 
@@ -27,22 +27,22 @@ export interface RunOptions {
   readonly ask?: Terminal['ask'];
 }
 
-/** Runs the CLI against a fake replica. */
+/** Runs the CLI against a test server. */
 export interface CliFixture {
-  readonly server: FakeServer;
+  readonly server: TestServer;
   readonly endpoint: string;
   /** An empty temporary directory. */
   readonly directory: string;
   run(args: readonly string[], options?: RunOptions): Promise<RunResult>;
   connect(): Promise<GroveClient>;
-  stop(): void;
+  stop(): Promise<void>;
 }
 
 export const ok = (out: string): RunResult => ({ code: 0, out, err: '' });
 
-export async function newCliFixture(): Promise<CliFixture> {
-  const server = new FakeServer();
-  const endpoint = await server.listen();
+export async function newCliFixture(serverOptions?: TestServerOptions): Promise<CliFixture> {
+  const server = await TestServer.start(serverOptions);
+  const { endpoint } = server;
   const directory = mkdtempSync(join(tmpdir(), 'grove-cli-'));
   return {
     server,
@@ -69,8 +69,8 @@ export async function newCliFixture(): Promise<CliFixture> {
       return { code, out, err };
     },
     connect: () => connect({ endpoints: [endpoint] }),
-    stop: () => {
-      server.stop();
+    stop: async () => {
+      await server.stop();
       rmSync(directory, { recursive: true, force: true });
     },
   };

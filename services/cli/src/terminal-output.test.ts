@@ -1,3 +1,4 @@
+import { stoppedEndpoint } from '@grove/replica/testing/test-server.testkit';
 import { newCliFixture, ok, type CliFixture, type RunOptions, type RunResult } from './run-grove.testkit';
 
 let fixture: CliFixture;
@@ -24,7 +25,7 @@ test('errors are red if colors are enabled', async () => {
 
 test('Ctrl-C interrupts waiting for a replica', async () => {
   const interrupted = new Promise<void>((resolve) => setTimeout(resolve, 50));
-  expect(await grove(['get', '/a'], { endpoints: '127.0.0.1:1', interrupted })).toEqual({ code: 130, out: '', err: '' });
+  expect(await grove(['get', '/a'], { endpoints: await stoppedEndpoint(), interrupted })).toEqual({ code: 130, out: '', err: '' });
 });
 
 describe('ls -l', () => {
@@ -37,7 +38,7 @@ describe('ls -l', () => {
     const time = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z`;
     const head = String.raw`^VERSION +BYTES +CHILDREN +KIND +CHANGED +NAME\n`;
     expect((await grove(['ls', '-l', '/'])).out).toMatch(
-      new RegExp(String.raw`${head}0 +0 +2 +persistent +${time}  a\n0 +4 +0 +persistent +${time}  b\n$`),
+      new RegExp(String.raw`${head}0 +0 +2 +persistent +${time}  a\n0 +4 +0 +persistent +${time}  b\n.* - +zookeeper\n$`),
     );
     const all = (await grove(['ls', '-l', '-R', '/a'])).out;
     expect(all).toMatch(new RegExp(String.raw`${head}.*  /a\n.* ephemeral of ${client.sessionId} +${time}  /a/e\n.*  /a/名\n$`));
@@ -45,6 +46,7 @@ describe('ls -l', () => {
     expect(JSON.parse((await grove(['ls', '-l', '/', '--json'])).out)).toMatchObject([
       { name: 'a', stat: { numChildren: 2 } },
       { name: 'b' },
+      { name: 'zookeeper' },
     ]);
     // At a terminal, timestamps are shown in local time.
     expect((await grove(['ls', '-l', '/'], { person: 'plain' })).out).toMatch(/persistent {2}\d{4}-\d\d-\d\d \d\d:\d\d:\d\d {2}a\n/);
@@ -56,23 +58,20 @@ describe('ls -l', () => {
     await Promise.all(Array.from({ length: 2_500 }, (_, number) => client.create(`/n${number}`, '')));
     await client.close();
     const lines = (await grove(['ls', '-l', '/'])).out.trimEnd().split('\n');
-    expect(lines).toHaveLength(2_501);
-    expect(new Set(lines).size).toBe(2_501);
+    expect(lines).toHaveLength(2_502);
+    expect(new Set(lines).size).toBe(2_502);
     expect(new Set(lines.map((line) => line.search(/\S+$/))).size).toBe(1);
   });
 });
 
 describe('watch', () => {
-  const cursor = Uint8Array.of(1);
   const watching = async (options: RunOptions, ...more: string[]): Promise<string> => {
-    const ran = grove(['watch', '-d', '-n', '2', '/w', ...more], options);
-    while (fixture.server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     const events = [
-      { type: 'created', path: '/w', zxid: 30, cursor, data: Uint8Array.of(0x1b, 0xff) },
-      { type: 'dataChanged', path: '/w', zxid: 31, cursor, data: Buffer.from('x'.repeat(600)) },
+      { type: 'created', path: '/w', zxid: 30, data: Uint8Array.of(0x1b, 0xff) },
+      { type: 'dataChanged', path: '/w', zxid: 31, data: Buffer.from('x'.repeat(600)) },
     ] as const;
-    fixture.server.sendWatchResponse(events, 31, cursor);
-    return (await ran).out;
+    fixture.server.on.Watch = () => [{ zxid: 29 }, { events, zxid: 31 }, 'stall'];
+    return (await grove(['watch', '-d', '-n', '2', '/w', ...more], options)).out;
   };
 
   test('at a terminal, shows the time, escapes binary data and truncates long values', async () => {

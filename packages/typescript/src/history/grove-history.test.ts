@@ -1,33 +1,32 @@
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, type ListChangesRequest, type ListChangesResponse, type RestoreStep } from '@grove/wire';
+import { ErrorCode, type ListChangesRequest, type RestoreStep } from '@grove/wire';
+import { TestServer, type Reply } from '@grove/replica/testing/test-server.testkit';
 import { pause } from '../abort-listeners';
 import type { GroveClient } from '../client';
 import { connect } from '../connect';
-import { fakeChange, fakePastZnode, fakePoint, fakeRange, type FakeHistory, type FakeReply } from '../testing/fake-history';
-import { FakeServer } from '../testing/fake-server';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../testing/fake-history';
 import type { ChangeList } from './history-results';
 
 jest.useFakeTimers(eventLoopTime);
 
 const NOW = 9;
-let servers: [FakeServer, FakeServer];
-let one: FakeHistory;
-let two: FakeHistory;
+let one: TestServer;
+let two: TestServer;
 let client: GroveClient;
 
+const stopServers = (): Promise<unknown> => Promise.all([one.stop(), two.stop()]);
+
 beforeEach(async () => {
-  servers = [new FakeServer(), new FakeServer()];
-  [{ history: one }, { history: two }] = servers;
-  const endpoints = await Promise.all(servers.map((server) => server.listen()));
-  client = await connect({ endpoints, shuffleEndpoints: false, giveUpAfterMs: 1_000 });
+  [one, two] = await Promise.all([TestServer.start(), TestServer.start()]);
+  client = await connect({ endpoints: [one.endpoint, two.endpoint], shuffleEndpoints: false, giveUpAfterMs: 1_000 });
 });
 afterEach(async () => {
   await client.close(0);
-  for (const server of servers) server.stop();
+  await stopServers();
 });
 
 /** Simulates a replica that has one change for each zxid after `first`, and optionally fails after its first response. */
-function historyFrom(first: number, failure?: number): (request: ListChangesRequest) => FakeReply<ListChangesResponse> {
+function historyFrom(first: number, failure?: number): (request: ListChangesRequest) => Reply<'ListChanges'> {
   return ({ since, until, limit, beforeCursor }) => {
     const last = until !== null && 'zxid' in until ? until.zxid : NOW;
     if (last < first) return [ErrorCode.COMPACTED];
@@ -48,45 +47,46 @@ test.each([ErrorCode.COMPACTED, ErrorCode.UNIMPLEMENTED, ErrorCode.THROTTLEDOP, 
   'restarts a read on the next replica after error %d',
   async (code) => {
     const at = fakePoint(3);
-    one.readAt = () => [{ at, znodes: [fakePastZnode('/a')] }, code];
-    two.readAt = () => [
+    one.on.ReadAt = () => [{ at, znodes: [fakePastZnode('/a')] }, code];
+    two.on.ReadAt = () => [
       { at, znodes: [fakePastZnode('/a', '{"n":1}')] },
       { at, znodes: [fakePastZnode('/a/b')] },
     ];
     expect(await client.history.getChildren('/a', 3)).toMatchObject({ children: ['b'], at });
     expect((await client.history.getData('/a', new Date(5))).json()).toEqual({ n: 1 });
-    expect(two.calls[1]).toMatchObject({ request: { at: { timeMs: 5 }, depth: 0 }, call: { sessionId: client.sessionId } });
+    expect(two.requests('ReadAt')[1]).toMatchObject({ at: { timeMs: 5 }, depth: 0, call: { sessionId: client.sessionId } });
   },
 );
 
 test('does not fail over after an error that every replica would return', async () => {
-  one.diff = () => [ErrorCode.NOAUTH];
+  one.on.Diff = () => [ErrorCode.NOAUTH];
   await expect(client.history.diff('/a', 1)).rejects.toMatchObject({ name: 'NOAUTH' });
-  expect(two.calls).toEqual([]);
+  expect(two.requests('Diff')).toEqual([]);
 });
 
 test('reports COMPACTED without waiting for a replica that is down', async () => {
-  one.readAt = () => [ErrorCode.COMPACTED];
-  servers[1].stop();
+  one.on.ReadAt = () => [ErrorCode.COMPACTED];
+  await two.stop();
   await expect(client.history.subtree('/a', 1)).rejects.toThrow(
-    /^COMPACTED: \/a: every reachable replica was asked.*: refused \(a replica that is unavailable may retain it\)$/,
+    /^COMPACTED: \/a: every reachable replica was asked.*: scripted \(a replica that is unavailable may retain it\)$/,
   );
-  expect(one.calls).toHaveLength(1);
+  expect(one.requests('ReadAt')).toHaveLength(1);
 });
 
 test('waits for a busy replica', async () => {
-  one.purge = () => (one.calls.length < 2 ? [ErrorCode.THROTTLEDOP] : [{ zxid: 4 }]);
+  one.on.PurgeHistory = () =>
+    one.requests('PurgeHistory').length < 2 ? [{ error: ErrorCode.THROTTLEDOP, retryAfterMs: 10 }] : [{ zxid: 4 }];
   expect(await client.history.purge()).toEqual({ zxid: 4 });
 });
 
 test('gives up if the cluster is down', async () => {
-  for (const server of servers) server.stop();
+  await stopServers();
   await expect(client.history.info()).rejects.toMatchObject({ name: 'CONNECTIONLOSS' });
 });
 
 test('continues a list of changes after a replica fails', async () => {
-  one.changes = historyFrom(0, ErrorCode.CONNECTIONLOSS);
-  two.changes = historyFrom(0);
+  one.on.ListChanges = historyFrom(0, ErrorCode.CONNECTIONLOSS);
+  two.on.ListChanges = historyFrom(0);
   const list = client.history.changes('/a', { limit: 5 });
   expect(await zxidsOf(list)).toEqual([9, 8, 7, 6, 5]);
   expect(list).toMatchObject({ hasMore: true, range: fakeRange(0, NOW) });
@@ -98,16 +98,16 @@ test.each([
   [{ limit: 2 }, [9, 8], true],
   [{ limit: 6 }, [9, 8, 7, 6, 5, 4], false],
 ])('takes older changes from a replica with a longer history: %j', async (options, zxids, hasMore) => {
-  one.changes = historyFrom(7);
-  two.changes = historyFrom(3);
+  one.on.ListChanges = historyFrom(7);
+  two.on.ListChanges = historyFrom(3);
   const list = client.history.changes('/a', options);
   expect(await zxidsOf(list)).toEqual(zxids);
   expect(list.hasMore).toBe(hasMore);
 });
 
 test('fails after the last retained change if `since` is older than every history', async () => {
-  one.changes = historyFrom(7);
-  two.changes = historyFrom(8);
+  one.on.ListChanges = historyFrom(7);
+  two.on.ListChanges = historyFrom(8);
   const zxids: number[] = [];
   await expect(zxidsOf(client.history.changes('/a', { since: 2 }), zxids)).rejects.toMatchObject({ name: 'COMPACTED', zxid: 7 });
   expect(zxids).toEqual([9, 8]);
@@ -116,34 +116,34 @@ test('fails after the last retained change if `since` is older than every histor
 test('continues a restore on another replica against the same two states', async () => {
   const step = (path: string): RestoreStep => ({ path, action: 'keepChanged', reason: '' });
   let isReported = false;
-  one.restore = () => [{ range: fakeRange(3, 8), steps: [step('/a')] }, 'stall'];
-  two.restore = () => [{ range: fakeRange(3, 9), steps: [step('/a'), step('/a/b')] }];
+  one.on.Restore = () => [{ range: fakeRange(3, 8), steps: [step('/a')] }, 'stall'];
+  two.on.Restore = () => [{ range: fakeRange(3, 9), steps: [step('/a'), step('/a/b')] }];
   const reported: string[] = [];
   const onProgress = (steps: readonly RestoreStep[]): void => {
     reported.push(...steps.map(({ path }) => path));
-    if (!isReported) servers[0].endHistoryCalls(ErrorCode.CONNECTIONLOSS);
+    if (!isReported) one.stalled[0]?.end(ErrorCode.CONNECTIONLOSS, '');
     isReported = true;
   };
   const result = await client.history.restore('/a', new Date(5), { onProgress, allowPartial: true });
   expect(reported).toEqual(['/a', '/a/b']);
   expect(result).toMatchObject({ counts: { keepChanged: 2, create: 0 }, range: fakeRange(3, 8) });
-  expect(two.calls[0]?.request).toMatchObject({ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false });
+  expect(two.requests('Restore')[0]).toMatchObject({ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false });
 });
 
 test('a restore that leaves a znode unrestored rejects, and is not repeated', async () => {
-  one.restore = () => [{ range: fakeRange(3, 8), steps: [{ path: '/a', action: 'failed', reason: 'NOAUTH' }] }, ErrorCode.INCOMPLETE];
+  one.on.Restore = () => [{ range: fakeRange(3, 8), steps: [{ path: '/a', action: 'failed', reason: 'NOAUTH' }] }, ErrorCode.INCOMPLETE];
   await expect(client.history.restore('/a', 3)).rejects.toMatchObject({ name: 'INCOMPLETE' });
-  expect(two.calls).toEqual([]);
+  expect(two.requests('Restore')).toEqual([]);
 });
 
 test('ends a stalled call on abort and on close', async () => {
   const controller = new AbortController();
   const { signal } = controller;
-  one.restore = () => [{ range: fakeRange(1, 2), steps: [{ path: '/a', action: 'create', reason: '' }] }, 'stall'];
+  one.on.Restore = () => [{ range: fakeRange(1, 2), steps: [{ path: '/a', action: 'create', reason: '' }] }, 'stall'];
   const restoring = client.history.restore('/a', 1, { signal, onProgress: () => controller.abort(new Error('enough')) });
   await expect(restoring).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN', cause: { message: 'enough' } });
   await expect(client.history.info({ signal })).rejects.toBe(signal.reason);
-  one.diff = () => {
+  one.on.Diff = () => {
     void client.close();
     return ['stall'];
   };
@@ -159,13 +159,13 @@ test.each([
   ['a refusal', [ErrorCode.COMPACTED], 'COMPACTED'],
   ['a missing path', [ErrorCode.NONODE], 'NONODE'],
 ])('reports the outcome of a restore after %s', async (_name, reply, name) => {
-  one.restore = () => reply;
+  one.on.Restore = () => reply;
   await expect(client.history.restore('/a', 1)).rejects.toMatchObject({ name });
   await expect(client.history.restore('/a', 1, { dryRun: true })).rejects.not.toMatchObject({ name: 'OUTCOMEUNKNOWN' });
 });
 
 test('reports an unknown outcome if the client is closed during a purge, but not afterwards', async () => {
-  one.purge = () => {
+  one.on.PurgeHistory = () => {
     void client.close();
     return ['stall'];
   };
@@ -174,23 +174,23 @@ test('reports an unknown outcome if the client is closed during a purge, but not
 });
 
 test('does not report an unknown outcome for a write that was never sent', async () => {
-  for (const server of servers) server.stop();
+  await stopServers();
   await expect(client.history.purge()).rejects.toMatchObject({ name: 'CONNECTIONLOSS' });
 });
 
 test('stops a restore if an async onProgress rejects', async () => {
-  one.restore = () => [progress, 'stall'];
+  one.on.Restore = () => [progress, 'stall'];
   const error = new Error('enough');
   await expect(client.history.restore('/a', 1, { onProgress: () => Promise.reject(error) })).rejects.toBe(error);
 });
 
 test('leaves a frozen replica, but neither a slow query nor a slow consumer', async () => {
-  servers[0].answersServerInfo = false;
-  one.purge = () => ['stall'];
-  two.purge = () => [{ zxid: 4 }];
-  one.restore = () => [progress, progress];
-  one.diff = () => [ErrorCode.COMPACTED];
-  two.diff = () => ['stall'];
+  one.on.GetServerInfo = () => ['stall'];
+  one.on.PurgeHistory = () => ['stall'];
+  two.on.PurgeHistory = () => [{ zxid: 4 }];
+  one.on.Restore = () => [progress, progress];
+  one.on.Diff = () => [ErrorCode.COMPACTED];
+  two.on.Diff = () => ['stall'];
   const caller = new AbortController();
   const { signal } = caller;
   const abortAfter = async (ms: number): Promise<void> => {
@@ -203,19 +203,19 @@ test('leaves a frozen replica, but neither a slow query nor a slow consumer', as
     client.history.restore('/a', 1, { onProgress: () => pause(5_000, undefined) }),
     expect(client.history.diff('/a', 1, { signal })).rejects.toMatchObject({ name: 'TimeoutError' }),
   ]);
-  expect(two.calls.map(({ method }) => method).sort()).toEqual(['Diff', 'PurgeHistory']);
+  expect(two.historyCalls.sort()).toEqual(['Diff', 'PurgeHistory']);
 });
 
 test('compares descendants by default, and refuses to decode an unreadable znode', async () => {
   const difference = { path: '/a', before: fakePastZnode('/a', '', { stat: null }), after: null, dataDiffers: false, aclDiffers: false };
-  one.diff = () => [{ range: fakeRange(1, 2), differences: [difference] }];
+  one.on.Diff = () => [{ range: fakeRange(1, 2), differences: [difference] }];
   const { differences } = await client.history.diff('/a', 1);
-  expect(one.calls[0]?.request).toMatchObject({ recursive: true });
+  expect(one.requests('Diff')[0]).toMatchObject({ recursive: true });
   expect(() => differences[0]?.before?.text).toThrow('READ permission');
 });
 
 test('rejects a second iteration of a list of changes', async () => {
-  one.changes = historyFrom(0);
+  one.on.ListChanges = historyFrom(0);
   const list = client.history.changes('/a');
   await zxidsOf(list);
   await expect(zxidsOf(list)).rejects.toThrow(TypeError);
@@ -234,5 +234,5 @@ test.each([
   ['a limit of 0', async () => zxidsOf(client.history.changes('/a', { limit: 0 }))],
 ])('rejects %s before sending anything', async (_name, call) => {
   await expect(call()).rejects.toThrow(TypeError);
-  expect(one.calls).toEqual([]);
+  expect(one.historyCalls).toEqual([]);
 });

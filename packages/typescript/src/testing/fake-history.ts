@@ -1,46 +1,4 @@
-import * as wire from '@grove/wire';
-import type { CallOptions, Change, HistoryPoint, HistoryRange, PastZnode } from '@grove/wire';
-
-/** What a scripted method does: it sends responses, and then completes, fails with an error code, or stalls. */
-export type FakeReply<Response> = readonly (Response | number | 'stall')[];
-
-type Script<Request, Response> = (request: Request) => FakeReply<Response>;
-
-interface Encoded {
-  readonly call: CallOptions;
-  readonly request: unknown;
-  readonly reply: FakeReply<Uint8Array>;
-}
-
-const unimplemented = (): FakeReply<never> => [wire.ErrorCode.UNIMPLEMENTED];
-
-function serve<Request, Response extends object>(method: wire.MethodName, bytes: Uint8Array, script: Script<Request, Response>): Encoded {
-  const decoded = wire.decodeMessage(`${method}Request`, bytes);
-  if (decoded === null) throw new Error('the client sent a malformed history request');
-  const { call, ...request } = decoded as Request & { readonly call: CallOptions };
-  const reply = script(request as Request).map((item) => (typeof item === 'object' ? wire.encodeMessage(`${method}Response`, item) : item));
-  return { call, request, reply };
-}
-
-/** The HistoryService of a FakeServer. Tests assign a script to each method that they use. */
-export class FakeHistory {
-  readonly calls: { readonly method: string; readonly call: CallOptions; readonly request: unknown }[] = [];
-  info: Script<void, wire.HistoryInfo> = unimplemented;
-  changes: Script<wire.ListChangesRequest, wire.ListChangesResponse> = unimplemented;
-  readAt: Script<wire.ReadAtRequest, wire.ReadAtResponse> = unimplemented;
-  diff: Script<wire.DiffRequest, wire.DiffResponse> = unimplemented;
-  restore: Script<wire.RestoreRequest, wire.RestoreResponse> = unimplemented;
-  purge: Script<void, { readonly zxid: number }> = unimplemented;
-
-  readonly methods: Readonly<Record<string, (bytes: Uint8Array) => Encoded>> = {
-    GetHistoryInfo: (bytes) => serve('GetHistoryInfo', bytes, this.info),
-    ListChanges: (bytes) => serve('ListChanges', bytes, this.changes),
-    ReadAt: (bytes) => serve('ReadAt', bytes, this.readAt),
-    Diff: (bytes) => serve('Diff', bytes, this.diff),
-    Restore: (bytes) => serve('Restore', bytes, this.restore),
-    PurgeHistory: (bytes) => serve('PurgeHistory', bytes, this.purge),
-  };
-}
+import type { Change, HistoryPoint, HistoryRange, PastZnode } from '@grove/wire';
 
 /** Returns a state whose time is one second per zxid after 2026-01-01T00:00:00Z. */
 export function fakePoint(zxid: number): HistoryPoint {
