@@ -18,7 +18,7 @@ const LEAKING_TEST = `
 
 const CRASHING_TEST = `
   test('ignores its replica', async () => {
-    const cluster = await require('@grove/local-cluster').startReplica();
+    const cluster = await require('@grove/local-cluster/internal/start-cluster').startReplica();
     process.kill(cluster.replicas[0].pid, 'SIGKILL');
     while (cluster.replicas[0].pid !== null) await new Promise((resolve) => setTimeout(resolve, 10));
     await cluster.stop();

@@ -8,7 +8,7 @@ import { repositoryRoot } from '../setup.mjs';
 const latestFile = '.grove/test-durations.json';
 /** The committed durations of slow files. They determine the order of the files, and which unit tests `npm test` omits. */
 const recordedFile = '.config/jest/durations.json';
-const slowSeconds = 3;
+const slowSeconds = 1;
 const printedMax = 10;
 
 /**

@@ -46,7 +46,7 @@ test('get loads its own command and the client, but not grpc-js, proto-loader or
   const endpoints = [...replica.endpoints, ...replica.endpoints].join(',');
   expect(await loadedBy('--endpoints', endpoints, 'get', '/').finally(() => replica.stop())).toEqual({
     handlers: ['znode/znode'],
-    packages: ['client', 'http2', 'wire'],
+    packages: ['http2', 'platform', 'typescript', 'wire'],
     libraries: ['@exodus/bytes', 'commander', 'fast-string-truncated-width'],
     slowNodeModules: [],
   });
