@@ -13,20 +13,22 @@ import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './
  * @property {RegExp} inputs Matches the files whose change can make the check fail.
  * @property {string[]} command
  * @property {string[]} [paths] The arguments that select every file, if the command can check single files instead.
+ * @property {string[]} [fix] The command that repairs what the check finds.
  * @property {Record<string, string>} [env]
  */
 /** @typedef {{ name: string, outcome: 'ok' | 'skipped' | 'FAILED', line: string }} CheckResult */
 
 const compiler = tool('typescript-native', 'bin/tsc');
-const language = (/** @type {string} */ name) => node('.config/scripts/languages/main.mjs', name);
+const eslint = node(tool('eslint', 'bin/eslint.js'), '--config=.config/eslint.config.mjs', '--max-warnings=0', '--no-warn-ignored');
+const prettier = node(tool('prettier', 'bin/prettier.cjs'), '--config=.config/prettier.json', '--ignore-path=.config/prettierignore');
+const language = (/** @type {string[]} */ ...args) => node('.config/scripts/languages/main.mjs', ...args);
+/** @type {(name: string) => Pick<Check, 'command' | 'fix'>} */
+const fixable = (name) => ({ command: language(name), fix: language(name, '--fix') });
+/** @type {(script: string) => Pick<Check, 'command' | 'fix'>} */
+const generator = (script) => ({ command: node(script, '--check'), fix: node(script) });
 
 /** @type {Check} */
-const lintCheck = {
-  name: 'lint (eslint)',
-  inputs: /[.](tsx?|[cm]?js)$/,
-  command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '--no-warn-ignored'),
-  paths: ['.'],
-};
+const lintCheck = { name: 'lint (eslint)', inputs: /[.](tsx?|[cm]?js)$/, command: eslint, paths: ['.'] };
 
 /**
  * The slowest checks come first.
@@ -34,15 +36,11 @@ const lintCheck = {
  */
 const checks = [
   lintCheck,
-  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', inputs: /[.]go$|^(packages\/go|proto)\//, command: language('go') },
+  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', inputs: /[.]go$|^(packages\/go|proto)\//, ...fixable('go') },
   {
     name: 'format (prettier)',
     inputs: /./,
-    command: node(
-      tool('prettier', 'bin/prettier.cjs'),
-      ...['--config', '.config/prettier.json', '--ignore-path', '.config/prettierignore'],
-      ...['--check', '--ignore-unknown', '--log-level', 'warn'],
-    ),
+    command: [...prettier, '--check', '--ignore-unknown', '--log-level=warn'],
     // Prettier would list even an ignored directory, and running tests change this one.
     paths: ['.', '!.grove'],
   },
@@ -68,34 +66,42 @@ const checks = [
     inputs: /^proto\//,
     command: node(...bufArguments('breaking', 'proto', '--against', protoBaseline)),
   },
-  { name: 'generated code is current', inputs: /^(proto|packages\/wire)\//, command: node('packages/wire/generate.cjs', '--check') },
+  { name: 'generated code is current', inputs: /^(proto|packages\/wire)\//, ...generator('packages/wire/generate.cjs') },
   {
     name: 'reference pages are current',
     inputs:
       /^(docs\/reference|deploy\/prometheus|[.]config\/scripts\/reference|services|packages\/(typescript|access-policy|local-cluster|wire))\/(?!.*[.]test[.]ts$)/,
-    command: node('.config/scripts/reference/main.mjs', '--check'),
+    ...generator('.config/scripts/reference/main.mjs'),
   },
   {
     name: 'no install scripts (package-lock.json)',
     inputs: /^package-lock[.]json$/,
-    command: node('.config/scripts/lock-file.mjs', '--check'),
+    ...generator('.config/scripts/lock-file.mjs'),
   },
   {
     name: 'table of scenarios is current',
     inputs: /[.]test[.]ts$|[.]py$|^test\/README[.]md$/,
-    command: node('.config/scripts/scenario-table.mjs', '--check'),
+    ...generator('.config/scripts/scenario-table.mjs'),
   },
   {
     name: 'Python (ruff, mypy, stubs are current)',
     inputs: /[.]pyi?$|^(packages\/python|proto)\/(?!.*[.]md$)/,
-    command: language('python'),
+    ...fixable('python'),
   },
   {
     name: 'Java (Spotless, Error Prone, javac -Xlint)',
     inputs: /^(packages\/java|test\/clients\/conformance\/java)\//,
     command: language('java'),
   },
-  { name: 'Rust (rustfmt, Clippy)', inputs: /^(test\/clients\/grpc\/rust|proto)\//, command: language('rust') },
+  { name: 'Rust (rustfmt, Clippy)', inputs: /^(test\/clients\/grpc\/rust|proto)\//, ...fixable('rust') },
+];
+
+/** The commands of `npm run fix`, in order. */
+export const fixes = [
+  ...checks.flatMap(({ fix }) => (fix === undefined ? [] : [fix])),
+  node('.config/scripts/manifests/main.mjs'),
+  [...eslint, '--fix', '.'],
+  [...prettier, '--write', '--log-level=warn', '.'],
 ];
 
 /** @returns {Check[]} */

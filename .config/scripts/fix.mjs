@@ -6,34 +6,14 @@
  * breaking change, and give the reason in the commit message.
  */
 import { spawnSync } from 'node:child_process';
+import { fixes } from './checks.mjs';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot } from './setup.mjs';
-import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
+import { bufArguments, node, protoBaseline, toolMissingExitCode } from './tools.mjs';
 
 ensureNodeVersion();
 await ensureInstalled();
 
-const steps = [
-  node('packages/wire/generate.cjs'),
-  node('.config/scripts/scenario-table.mjs'),
-  node('.config/scripts/lock-file.mjs'),
-  node('.config/scripts/reference/main.mjs'),
-  node('.config/scripts/manifests/main.mjs'),
-  node('.config/scripts/languages/main.mjs', 'python', '--fix'),
-  node('.config/scripts/languages/main.mjs', 'go', '--fix'),
-  node('.config/scripts/languages/main.mjs', 'rust', '--fix'),
-  node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--fix', '.'),
-  node(
-    tool('prettier', 'bin/prettier.cjs'),
-    '--config',
-    '.config/prettier.json',
-    '--ignore-path',
-    '.config/prettierignore',
-    '--write',
-    '--log-level',
-    'warn',
-    '.',
-  ),
-];
+const steps = [...fixes];
 if (process.argv.includes('--accept-proto')) {
   steps.push(node(...bufArguments('build', 'proto', '--exclude-source-info', '-o', protoBaseline)));
 }

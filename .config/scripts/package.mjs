@@ -11,7 +11,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { declarationsOf } from './library/declarations.mjs';
 import { libraryOptions } from './library/options.mjs';
-import { ensureInstalled, repositoryRoot as root, SetupError } from './setup.mjs';
+import { ensureInstalled, repositoryRoot as root, runMain } from './setup.mjs';
 import { nativeLibraries, nativeNotice } from './native-libraries.mjs';
 import { writeNotices } from './notices.mjs';
 
@@ -118,12 +118,6 @@ function writeJson(file, value) {
   writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
 }
 
-try {
-  // `npx grove` in a clone also runs `prepare`, every time, but needs only the CLI that `npm start` has built.
-  const isNpxInClone = process.env['npm_command'] === 'exec' && existsSync(join(root, 'services', 'cli', 'dist', 'grove.js'));
-  if (!isNpxInClone) await main();
-} catch (error) {
-  if (!(error instanceof SetupError)) throw error;
-  console.error(`grove: ${error.message}`);
-  process.exitCode = 1;
-}
+// `npx grove` in a clone also runs `prepare`, every time, but needs only the CLI that `npm start` has built.
+const isNpxInClone = process.env['npm_command'] === 'exec' && existsSync(join(root, 'services', 'cli', 'dist', 'grove.js'));
+if (!isNpxInClone) await runMain(main);

@@ -1,20 +1,15 @@
 /** `node .config/scripts/run.mjs FILE [ARGUMENT…]`: installs and builds if necessary, then runs a TypeScript program. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { ensureAll, SetupError } from './setup.mjs';
+import { ensureAll, runMain } from './setup.mjs';
 
 const [script, ...args] = process.argv.slice(2);
 if (script === undefined) {
   console.error('Usage: node .config/scripts/run.mjs FILE [ARGUMENT…]');
   process.exit(2);
 }
-try {
-  await ensureAll();
-} catch (error) {
-  if (!(error instanceof SetupError)) throw error;
-  console.error(error.message);
-  process.exit(1);
-}
+await runMain(ensureAll);
+if (process.exitCode) process.exit();
 const child = spawn(process.execPath, ['--require', fileURLToPath(new URL('../register.cjs', import.meta.url)), script, ...args], {
   stdio: 'inherit',
 });

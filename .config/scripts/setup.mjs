@@ -16,6 +16,20 @@ export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.
 /** Thrown if a setup step fails. The message is shown to the user. */
 export class SetupError extends Error {}
 
+/**
+ * Runs a script's main function, and prints a `SetupError` without its stack.
+ * @param {() => unknown} main
+ */
+export async function runMain(main) {
+  try {
+    await main();
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    report(error.message);
+    process.exitCode = 1;
+  }
+}
+
 /** Throws a clear error if Node.js is too old. */
 export function ensureNodeVersion() {
   const required = readJson('package.json').engines.node.replace('>=', '');
@@ -108,12 +122,4 @@ function run(command, args) {
   });
 }
 
-if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  try {
-    await ensureAll();
-  } catch (error) {
-    if (!(error instanceof SetupError)) throw error;
-    report(error.message);
-    process.exitCode = 1;
-  }
-}
+if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) await runMain(ensureAll);

@@ -6,7 +6,7 @@
  * The checks of Python, Go, Java and Rust code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  */
 import { allChecks, runChecks, summarize } from './checks.mjs';
-import { ensureInstalled, ensureNodeVersion, SetupError } from './setup.mjs';
+import { ensureInstalled, ensureNodeVersion, runMain } from './setup.mjs';
 import { checkArguments, finish } from './test/summary.mjs';
 
 async function main() {
@@ -19,10 +19,4 @@ async function main() {
   finish(summarize(results));
 }
 
-try {
-  await main();
-} catch (error) {
-  if (!(error instanceof SetupError)) throw error;
-  console.error(error.message);
-  process.exitCode = 1;
-}
+await runMain(main);

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ensureAll, repositoryRoot, SetupError } from '../../.config/scripts/setup.mjs';
+import { ensureAll, repositoryRoot, runMain, SetupError } from '../../.config/scripts/setup.mjs';
 
 const supervisor = join(repositoryRoot, 'services', 'cli', 'dist', 'npm-start.js');
 const noSetup = '--no-setup';
@@ -47,10 +47,4 @@ async function main() {
   process.exit(exitCode);
 }
 
-try {
-  await main();
-} catch (error) {
-  if (!(error instanceof SetupError)) throw error;
-  process.stderr.write(`grove: ${error.message}\n`);
-  process.exitCode = 1;
-}
+await runMain(main);

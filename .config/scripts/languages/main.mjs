@@ -4,7 +4,7 @@
  * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
  */
 import { spawnSync } from 'node:child_process';
-import { repositoryRoot, SetupError } from '../setup.mjs';
+import { repositoryRoot, runMain } from '../setup.mjs';
 import { toolMissingExitCode } from '../tools.mjs';
 import * as go from './go.mjs';
 import * as java from './java.mjs';
@@ -37,12 +37,8 @@ if (missing !== null) {
   console.log(`Skipped, because it needs ${missing}.`);
   process.exitCode = toolMissingExitCode;
 } else {
-  try {
+  await runMain(() => {
     const steps = process.argv.includes('--fix') ? language.fixes() : language.checks();
     process.exitCode = steps.map(run).every(Boolean) ? 0 : 1;
-  } catch (error) {
-    if (!(error instanceof SetupError)) throw error;
-    console.error(error.message);
-    process.exitCode = 1;
-  }
+  });
 }
