@@ -1,6 +1,5 @@
-import { createServer, connect, type Server, type Socket } from 'node:net';
 import { Bandwidth } from '../cluster/bandwidth';
-import { SEGMENT_BYTES } from '../cluster/ethernet-sockets';
+import { FaultProxy, type Direction } from '../cluster/fault-proxy';
 import { Holds } from './holds';
 import { keyOf, type Link, type Network } from './network';
 
@@ -21,10 +20,7 @@ export class LinkProxies implements Network {
   });
   /** In ascending order of bandwidth. */
   private limits: readonly Limit[] = [];
-  private readonly sockets = new Set<Socket>();
-  private readonly servers: Server[] = [];
-  /** Whether any proxy has accepted a connection. */
-  protected isUsed = false;
+  protected readonly proxies: FaultProxy[] = [];
 
   cut(links: readonly Link[]): () => void {
     return this.cuts.acquire(links.map(keyOf));
@@ -44,66 +40,18 @@ export class LinkProxies implements Network {
   }
 
   async close(): Promise<void> {
-    for (const socket of this.sockets) socket.destroy();
-    await Promise.all(this.servers.map((server) => new Promise((resolve) => server.close(resolve))));
+    await Promise.all(this.proxies.map((proxy) => proxy.close()));
   }
 
   /** Starts a proxy through which node `from` reaches node `to` at `address` (host:port). Returns the proxy's loopback port. */
-  listen(from: number, to: number, address: string): Promise<number> {
-    const [host = '', port = ''] = address.split(':');
-    const server = createServer({ allowHalfOpen: true }, (downstream) => void this.join(downstream, from, to, host, Number(port)));
-    this.servers.push(server);
-    return new Promise((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(0, '127.0.0.1', () => {
-        const bound = server.address();
-        if (typeof bound === 'object' && bound !== null) resolve(bound.port);
-        else reject(new Error('the proxy is not listening on a TCP port'));
-      });
-    });
+  async listen(from: number, to: number, address: string): Promise<number> {
+    const proxy = await FaultProxy.start(address, { toServer: this.direction(from, to), toClient: this.direction(to, from) });
+    this.proxies.push(proxy);
+    return proxy.port;
   }
 
-  private async join(downstream: Socket, from: number, to: number, host: string, port: number): Promise<void> {
-    downstream.pause();
-    this.isUsed = true;
-    this.keep(downstream);
-    // Wait until the link is open in both directions, because a TCP handshake needs both.
-    await this.open(from, to);
-    await this.open(to, from);
-    if (downstream.destroyed) return;
-    const upstream = connect({ host, port, allowHalfOpen: true });
-    this.keep(upstream);
-    this.forward(downstream, upstream, from, to);
-    this.forward(upstream, downstream, to, from);
-  }
-
-  private keep(socket: Socket): void {
-    socket.setNoDelay(true);
-    // Errors are handled by the `close` listener.
-    socket.on('error', () => undefined);
-    this.sockets.add(socket);
-    socket.once('close', () => this.sockets.delete(socket));
-  }
-
-  private forward(source: Socket, sink: Socket, from: number, to: number): void {
-    let before = Promise.resolve();
-    const inTurn = (step: () => Promise<void> | void): void => {
-      before = before.then(step);
-    };
-    source.on('data', (piece: Buffer) => {
-      source.pause();
-      inTurn(async () => {
-        for (let rest = piece; rest.length > 0 && !sink.destroyed;) {
-          const segment = await this.transmit(from, to, rest);
-          rest = rest.subarray(segment.length);
-          if (!sink.write(segment) && !sink.destroyed) await new Promise((resolve) => sink.once('drain', resolve).once('close', resolve));
-        }
-        source.resume();
-      });
-    });
-    source.once('end', () => inTurn(() => this.open(from, to).then(() => void sink.end())));
-    source.once('close', () => inTurn(() => this.open(from, to).then(() => void sink.destroy())));
-    source.resume();
+  private direction(from: number, to: number): Direction {
+    return { open: () => this.open(from, to), transmit: (data) => this.transmit(from, to, data) };
   }
 
   /** Resolves once the link from `from` to `to` is not cut. */
@@ -127,7 +75,7 @@ export class LinkProxies implements Network {
     await this.open(from, to);
     const bandwidth = this.limits.find(({ matches }) => matches(from, to))?.bandwidth;
     if (bandwidth === undefined) return data;
-    const segment = await new Promise<Buffer>((resolve) => bandwidth.send(data.subarray(0, SEGMENT_BYTES), resolve, () => undefined));
+    const segment = await bandwidth.transmit(data);
     // Wait for the link again, because it may have been cut during the delay.
     await this.open(from, to);
     return segment;

@@ -39,6 +39,6 @@ export class ProxiedNetwork extends LinkProxies {
    * tolerated.
    */
   private expectUsed(): void {
-    if (!this.isUsed) throw new Error('no replica has connected through the proxies');
+    if (this.proxies.every(({ accepted }) => accepted === 0)) throw new Error('no replica has connected through the proxies');
   }
 }

@@ -1,9 +1,8 @@
 /** The JVM keeps its default DNS cache here, and resolves names from a hosts file of the test. */
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { FaultProxy } from '../cluster/fault-proxy';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { pause } from '../cluster/until';
 import { Driver } from './conformance/driver';
@@ -25,25 +24,10 @@ const canRun = 'classPath' in library && spawnSync('unshare', ['-rm', 'true']).s
     const cluster = await GroveCluster.start({ name: `java-moved-replica-${resolver}`, replicas: 1 });
     const hosts = join(cluster.directory, 'hosts');
     const setAddresses = (lines: string): void => writeFileSync(hosts, lines);
-    const sockets = new Set<Socket>();
-    const servers: Server[] = [];
     let hasMoved = false;
-    const relay = async (host: string, port: number): Promise<number> => {
-      const server = createServer((client) => {
-        const replica = connect(Number(cluster.endpoint(1).replace(/.*:/, '')), '127.0.0.1');
-        const forward = (from: Socket, to: Socket): void => {
-          sockets.add(from.on('error', () => undefined).on('close', () => to.destroy()));
-          // Like a deleted pod, the old address is silent.
-          from.on('data', (data: Buffer) => (hasMoved && host === OLD) || to.write(data));
-        };
-        forward(client, replica);
-        forward(replica, client);
-      });
-      servers.push(server);
-      await once(server.listen(port, host), 'listening');
-      return (server.address() as AddressInfo).port;
-    };
-    const port = await relay(NEW, await relay(OLD, 0));
+    const oldAddress = await FaultProxy.start(() => (hasMoved ? undefined : cluster.endpoint(1)), { host: OLD });
+    const { port } = oldAddress;
+    const newAddress = await FaultProxy.start(cluster.endpoint(1), { host: NEW, port });
     setAddresses(`${OLD} grove-0.test\n`);
     const classPath = 'classPath' in library ? library.classPath : '';
     const options = resolver === 'jvm' ? [`-Djdk.net.hosts.file=${hosts}`] : [];
@@ -56,7 +40,9 @@ const canRun = 'classPath' in library && spawnSync('unshare', ['-rm', 'true']).s
     try {
       const client = await driver.connect({ endpoints: [`grove-0.test:${port}`] });
       const lock = await client.open('lock', { path: '/lock' });
+      // Like a deleted pod, the old address is silent.
       hasMoved = true;
+      oldAddress.silence();
       // The name is unknown for a while, which the JVM caches too.
       setAddresses('');
       await pause(3_000);
@@ -66,8 +52,7 @@ const canRun = 'classPath' in library && spawnSync('unshare', ['-rm', 'true']).s
       await lock.ask('release');
     } finally {
       await driver.end();
-      for (const socket of sockets) socket.destroy();
-      for (const server of servers) server.close();
+      await Promise.all([oldAddress.close(), newAddress.close()]);
       await cluster.close();
     }
   },

@@ -27,7 +27,7 @@ async function startProxy(direction: 'toClient' | 'toServer'): Promise<[FaultPro
     () => server.close(),
   );
   const transfer = async (bytes: number): Promise<Transfer> => {
-    const client = connect(Number(proxy.endpoint.split(':')[1]), '127.0.0.1');
+    const client = connect(proxy.port, '127.0.0.1');
     const [accepted] = (await once(server, 'connection')) as [Socket];
     const [sender, receiver] = direction === 'toClient' ? [accepted, client] : [client, accepted];
     const progress = { sent: 0, received: 0, hasEnded: false };
@@ -55,7 +55,7 @@ describe.each(['toClient', 'toServer'] as const)('a bandwidth limit %s', (direct
     await until('the connection ends', 10_000, () => progress.hasEnded);
     expect(performance.now() - startMs).toBeGreaterThan(170);
     expect(progress.received).toBe(100_000);
-    await until('the proxy forgets the connection', 10_000, () => proxy.connections === 0);
+    await until('the proxy forgets the connection', 10_000, () => proxy.connections.size === 0);
   });
 
   test('applies backpressure, lets another connection pass, and can be lifted', async () => {

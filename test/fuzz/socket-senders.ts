@@ -1,6 +1,7 @@
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
+import { FaultProxy } from '../cluster/fault-proxy';
 
 /** How long to wait before closing the socket. A server may ignore invalid input, so a timeout is not a finding. */
 const RESPONSE_TIMEOUT_MS = 250;
@@ -8,9 +9,9 @@ const identity = (bytes: Buffer): Buffer => bytes;
 
 /** Sends raw bytes, then waits for the server to close the connection or for the timeout. */
 export function sendRaw(address: string, bytes: Uint8Array, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<void> {
-  const { host, port } = partsOf(address);
+  const [host = '', port] = address.split(':');
   return new Promise((resolve) => {
-    const socket = connect({ host, port }, () => socket.write(bytes));
+    const socket = connect(Number(port), host, () => socket.write(bytes));
     const timer = setTimeout(() => socket.destroy(), timeoutMs);
     socket.on('error', () => undefined);
     socket.on('close', () => {
@@ -66,28 +67,8 @@ export function sendMessages(address: string, method: string, messages: readonly
 /** Records the bytes that a valid client sends on a new connection, for use as a base input. */
 export async function recordedConnection(address: string, method: string, messages: readonly Uint8Array[]): Promise<Uint8Array> {
   const pieces: Buffer[] = [];
-  const { host, port } = partsOf(address);
-  const sockets = new Set<Socket>();
-  const relay: Server = createServer((client) => {
-    const server = connect({ host, port });
-    for (const socket of [client, server]) {
-      sockets.add(socket);
-      socket.on('error', () => undefined);
-    }
-    client.on('data', (piece: Buffer) => pieces.push(piece));
-    client.pipe(server);
-    server.pipe(client);
-  });
-  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve));
-  const own = relay.address();
-  if (own === null || typeof own === 'string') throw new Error('the relay has no port');
-  await sendMessages(`127.0.0.1:${own.port}`, method, messages);
-  for (const socket of sockets) socket.destroy();
-  relay.close();
+  const proxy = await FaultProxy.start(address, { onConnection: ({ client }) => client.on('data', (piece: Buffer) => pieces.push(piece)) });
+  await sendMessages(proxy.endpoint, method, messages);
+  await proxy.close();
   return new Uint8Array(Buffer.concat(pieces));
-}
-
-function partsOf(address: string): { readonly host: string; readonly port: number } {
-  const [host = '', port = ''] = address.split(':');
-  return { host, port: Number(port) };
 }

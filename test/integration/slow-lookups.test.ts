@@ -1,11 +1,10 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
-import { once } from 'node:events';
 import type * as nodeDns from 'node:dns';
-import { connect as connectTcp, createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, listMembers, watchStream, writeOnce } from '@grove/typescript';
+import { FaultProxy } from '../cluster/fault-proxy';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { until } from '../cluster/until';
@@ -88,12 +87,7 @@ describe('a name whose first addresses are useless', () => {
     unready.startReplica(1);
     await until('the replica listens', 20_000, () => unready.status(1));
     const port = Number(unready.endpoint(1).split(':')[1]);
-    const forwarder = createServer((socket) => {
-      const upstream = connectTcp(Number(healthy.endpoint(1).split(':')[1]), '127.0.0.1');
-      for (const each of [socket, upstream]) each.on('error', () => undefined);
-      socket.pipe(upstream).pipe(socket);
-    });
-    await once(forwarder.listen(port, '127.0.0.3'), 'listening');
+    const forwarder = await FaultProxy.start(healthy.endpoint(1), { host: '127.0.0.3', port });
     cleanups.push(() => forwarder.close());
     const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
     const answer = (host: string, _options: object, done: (error: Error | null, result: unknown) => void): unknown =>

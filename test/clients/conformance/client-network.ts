@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { FaultProxy, type ProxiedConnection } from '../../cluster/fault-proxy';
 import { pause } from '../../cluster/until';
 
 /** How long a replica gets to act on a delayed request, before its connection is reset. */
@@ -13,10 +12,7 @@ export class ClientNetwork {
   tap: (() => (bytes: Buffer) => void) | null = null;
   /** The number of bytes that the replicas have sent to the client. */
   receivedBytes = 0;
-  /** While true, new connections are reset. */
-  private isDown = false;
-  private readonly servers: Server[] = [];
-  private readonly sockets = new Set<Socket>();
+  private readonly proxies: FaultProxy[] = [];
   private lostResponse: { readonly marker: string; readonly onSent: () => void } | null = null;
   private delayed: { readonly marker: string; deliver?: () => Promise<void> } | null = null;
   private traced: { readonly marker: string; readonly onSeen: (index: number) => void } | null = null;
@@ -27,27 +23,28 @@ export class ClientNetwork {
   static async start(targets: readonly string[]): Promise<ClientNetwork> {
     const network = new ClientNetwork([...targets]);
     for (const index of targets.keys()) {
-      const server = createServer({ noDelay: true }, (socket) => network.forward(socket, index)).listen(0, '127.0.0.1');
-      await once(server, 'listening');
-      network.servers.push(server);
-      network.endpoints.push(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+      const proxy = await FaultProxy.start(() => network.targets[index], {
+        onConnection: (connection) => network.inspect(connection, index),
+      });
+      network.proxies.push(proxy);
+      network.endpoints.push(proxy.endpoint);
     }
     return network;
   }
 
-  /** Resets all connections. */
+  /** Closes all connections. */
   cut(): void {
-    for (const socket of this.sockets) socket.destroy();
+    for (const proxy of this.proxies) proxy.disconnect('close');
   }
 
-  /** Resets all connections, and rejects new ones until `heal` is called. */
+  /** Closes all connections, and rejects new ones until `heal` is called. */
   partition(): void {
-    this.isDown = true;
     this.cut();
+    for (const proxy of this.proxies) proxy.refuse(true);
   }
 
   heal(): void {
-    this.isDown = false;
+    for (const proxy of this.proxies) proxy.refuse(false);
   }
 
   /**
@@ -80,37 +77,22 @@ export class ClientNetwork {
 
   /** Returns true if a replica sees one of the proxied connections as coming from `address` (host:port). */
   isSourceOf(address: string): boolean {
-    return [...this.sockets].some(({ localPort }) => address.endsWith(`:${localPort}`));
+    return this.proxies.some(({ connections }) => [...connections].some(({ server }) => address.endsWith(`:${server.localPort}`)));
   }
 
   close(): void {
-    for (const server of this.servers) server.close();
-    this.partition();
+    this.cut();
+    for (const proxy of this.proxies) void proxy.close();
   }
 
-  private forward(client: Socket, index: number): void {
-    if (this.isDown) {
-      client.resetAndDestroy();
-      return;
-    }
-    const [host = '', port = ''] = (this.targets[index] ?? '').split(':');
-    const replica = connect({ host, port: Number(port), noDelay: true });
+  private inspect(connection: ProxiedConnection, index: number): void {
+    const { client, server: replica } = connection;
     const tap = this.tap?.();
-    let [isMuted, isStalled] = [false, false];
-    for (const socket of [client, replica]) {
-      this.sockets.add(socket);
-      socket.on('error', () => undefined);
-      socket.on('close', () => {
-        this.sockets.delete(socket);
-        client.destroy();
-        if (!isStalled) replica.destroy();
-      });
-    }
     client.on('data', (bytes: Buffer) => {
-      if (isStalled) return;
+      if (connection.discardsRequests) return;
       tap?.(bytes);
       if (this.delayed !== null && bytes.includes(this.delayed.marker)) {
-        isMuted = isStalled = true;
+        connection.discardsRequests = connection.discardsResponses = connection.keepsServerOpen = true;
         this.delayed.deliver = async () => {
           replica.write(bytes);
           await pause(DELIVERY_MS);
@@ -119,16 +101,14 @@ export class ClientNetwork {
         this.delayed = null;
         return;
       }
-      replica.write(bytes);
       if (this.lostResponse === null || !bytes.includes(this.lostResponse.marker)) return;
-      isMuted = true;
+      connection.discardsResponses = true;
       this.lostResponse.onSent();
       this.lostResponse = null;
     });
     replica.on('data', (bytes) => {
-      if (isMuted) return;
+      if (connection.discardsResponses) return;
       this.receivedBytes += bytes.length;
-      client.write(bytes);
       if (this.traced !== null && bytes.includes(this.traced.marker)) this.traced.onSeen(index);
     });
   }

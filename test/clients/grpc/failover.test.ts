@@ -9,11 +9,11 @@
  * Set GROVE_PRINT_FAILOVER to print the times for the guide.
  */
 import { spawnSync } from 'node:child_process';
+import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import { withPartitionableCluster } from '../../integration/replication/partitionable-cluster';
-import { Balancer } from './balancer';
 import { buildPrograms, progress, RunningProgram } from './failover-programs';
 import { freeze, kill } from './replica-faults';
 
@@ -31,7 +31,7 @@ interface Fault {
   readonly start: (id: number) => (() => void) | Promise<() => void>;
 }
 
-function faultsOf(cluster: GroveCluster, isolate: (id: number) => () => void, balancer: Balancer): Fault[] {
+function faultsOf(cluster: GroveCluster, isolate: (id: number) => () => void, balancer: FaultProxy): Fault[] {
   const silence = (): (() => void) => {
     balancer.silence();
     return () => undefined;
@@ -57,7 +57,7 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
   async () => {
     const launchers = Object.entries(buildPrograms());
     await withPartitionableCluster({ name: 'grpc-failover' }, async (cluster, isolate) => {
-      const balancer = await Balancer.start(cluster.endpoint(await cluster.leader()));
+      const balancer = await FaultProxy.start(cluster.endpoint(await cluster.leader()));
       const admin = new UnaryClient(cluster.endpoint(1));
       const programs: RunningProgram[] = [];
       try {
@@ -76,7 +76,7 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
           const leader = await cluster.leader();
           if (balancer.target !== cluster.endpoint(leader)) {
             balancer.target = cluster.endpoint(leader);
-            balancer.disconnect();
+            balancer.disconnect('close');
           }
           await progress(programs, ALL, 30_000);
 
@@ -111,7 +111,7 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
       } finally {
         for (const program of programs) program.kill();
         admin.close();
-        balancer.close();
+        await balancer.close();
       }
     });
   },

@@ -1,5 +1,4 @@
 import { rmSync } from 'node:fs';
-import { connect as connectTcp, createServer, type AddressInfo, type Socket } from 'node:net';
 import { openBackup } from '@grove/backup';
 import {
   ClusterMismatchError,
@@ -14,6 +13,7 @@ import {
   writeOnce,
 } from '@grove/typescript';
 import { connectRecipes } from '@grove/typescript/recipes';
+import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
@@ -21,36 +21,6 @@ import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 
 jest.setTimeout(60_000);
-
-/** One address that routes each new connection to the next of `targets`, like a Kubernetes Service. Without targets, it never responds. */
-class Service {
-  targets: string[] = [];
-  accepted = 0;
-  private readonly sockets = new Set<Socket>();
-  private readonly server = createServer((socket) => {
-    const target = this.targets[this.accepted++ % this.targets.length];
-    const upstream = target === undefined ? null : connectTcp(Number(target.split(':')[1]), '127.0.0.1');
-    for (const each of upstream === null ? [socket] : [socket, upstream]) this.sockets.add(each.on('error', () => undefined));
-    upstream?.pipe(socket).pipe(upstream);
-  });
-
-  async listen(): Promise<string> {
-    await new Promise<void>((resolve) => this.server.listen(0, '127.0.0.1', resolve));
-    return `127.0.0.1:${(this.server.address() as AddressInfo).port}`;
-  }
-
-  reroute(...targets: string[]): void {
-    this.targets = targets;
-    this.accepted = 0;
-    for (const socket of this.sockets) socket.destroy();
-    this.sockets.clear();
-  }
-
-  close(): void {
-    this.reroute();
-    this.server.close();
-  }
-}
 
 interface Side {
   readonly cluster: GroveCluster;
@@ -73,16 +43,23 @@ const errorOf = (work: Promise<unknown>): Promise<unknown> =>
 
 let own: Side;
 let foreign: Side;
-let service: Service;
-let serviceEndpoint: string;
+/** One address that routes each new connection to the next of `targets`, like a Kubernetes Service. Without targets, it never responds. */
+let service: FaultProxy;
+let targets: string[];
+
+function reroute(...next: string[]): void {
+  targets = next;
+  service.accepted = 0;
+  service.disconnect('close');
+}
 
 beforeAll(async () => {
   [own, foreign] = await Promise.all([startSide('cluster-id-own'), startSide('cluster-id-foreign', { 'client-workers': 1 })]);
 });
 afterAll(() => Promise.all([own.cluster.close(), foreign.cluster.close()]));
 beforeEach(async () => {
-  service = new Service();
-  serviceEndpoint = await service.listen();
+  targets = [];
+  service = await FaultProxy.start((accepted) => targets[accepted % targets.length]);
 });
 afterEach(() => service.close());
 
@@ -150,7 +127,7 @@ test('a JSON call is checked against its grove-cluster-id header', async () => {
 });
 
 test('an unresponsive endpoint does not prevent connecting, and many clients ask it only once', async () => {
-  const options = { endpoints: [own.endpoint, serviceEndpoint], shuffleEndpoints: false };
+  const options = { endpoints: [own.endpoint, service.endpoint], shuffleEndpoints: false };
   const clients = await Promise.all(Array.from({ length: 20 }, () => connect(options)));
   clients.push(await connect(options));
   expect(service.accepted).toBe(1);
@@ -158,13 +135,13 @@ test('an unresponsive endpoint does not prevent connecting, and many clients ask
 });
 
 test('a session and its watch streams survive an address that also leads to another cluster', async () => {
-  service.reroute(own.endpoint);
-  const client = await connect({ endpoints: serviceEndpoint });
-  const streams = [client.watchStream('/held'), watchStream('/held', { endpoints: serviceEndpoint })];
+  reroute(own.endpoint);
+  const client = await connect({ endpoints: service.endpoint });
+  const streams = [client.watchStream('/held'), watchStream('/held', { endpoints: service.endpoint })];
   await Promise.all(streams.map((stream) => stream.live()));
-  service.reroute(foreign.endpoint);
+  reroute(foreign.endpoint);
   await until('the client and both streams have reached the other cluster', 5_000, () => service.accepted >= 6);
-  service.reroute(own.endpoint, foreign.endpoint);
+  reroute(own.endpoint, foreign.endpoint);
   const { stat } = await client.create('/held', '', { ephemeral: true });
   for (const stream of streams) expect((await stream.next()).value).toMatchObject({ path: '/held', zxid: stat.czxid });
   expect(await foreign.cluster.status(1)).toMatchObject({ sessions: 0, znodes: 4 });
@@ -172,10 +149,10 @@ test('a session and its watch streams survive an address that also leads to anot
 });
 
 test('the recipes replace an expired session in the same cluster', async () => {
-  service.reroute(own.endpoint);
-  const recipes = await connectRecipes({ endpoints: serviceEndpoint });
+  reroute(own.endpoint);
+  const recipes = await connectRecipes({ endpoints: service.endpoint });
   const first = recipes.client;
-  service.targets = [foreign.endpoint, foreign.endpoint, own.endpoint];
+  targets = [foreign.endpoint, foreign.endpoint, own.endpoint];
   await terminateSession(own.endpoint, first.sessionId, { auth: superuser.auth });
   await until('the session has expired', 5_000, () => first.state === 'EXPIRED');
   await recipes.lock('/lock');

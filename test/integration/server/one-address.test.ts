@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { Agent, request, type IncomingMessage } from 'node:http';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, credentials, status, type ServiceError } from '@grpc/grpc-js';
 import { SessionRequestBuilder } from '@grove/wire';
+import { FaultProxy } from '../../cluster/fault-proxy';
 import { UnaryClient, type CallError } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withPartitionableCluster } from '../replication/partitionable-cluster';
@@ -15,20 +15,9 @@ afterEach(() => {
 });
 
 /** A TCP load balancer that sends its first connection to `first`, and all later ones to `later`. */
-async function startBalancer(first: string, later: string): Promise<{ readonly endpoint: string; connections: number }> {
-  const server = createServer().listen(0, '127.0.0.1');
-  cleanups.push(() => server.close());
-  await once(server, 'listening');
-  const balancer = { endpoint: `127.0.0.1:${(server.address() as AddressInfo).port}`, connections: 0 };
-  server.on('connection', (client: Socket) => {
-    const [host = '', port] = (balancer.connections++ === 0 ? first : later).split(':');
-    const replica = connect(Number(port), host);
-    client.pipe(replica).pipe(client);
-    for (const socket of [client, replica]) {
-      socket.setNoDelay().on('error', () => undefined);
-      cleanups.push(() => socket.destroy());
-    }
-  });
+async function startBalancer(first: string, later: string): Promise<FaultProxy> {
+  const balancer = await FaultProxy.start((accepted) => (accepted === 0 ? first : later));
+  cleanups.push(() => void balancer.close());
   return balancer;
 }
 
@@ -124,7 +113,7 @@ test.each([0, 1])(
         expect(await rawCall(probe, '/grove.v1.MaintenanceService/Status')).toBe(status.OK);
         expect(await http('POST', `${SERVICE}/GetData`, { path: '/', call: { allowReadOnly: true } })).toBe(200);
       }
-      expect([staleBalancer, probeBalancer, httpBalancer].map(({ connections }) => connections)).toEqual([1, 1, 1]);
+      expect([staleBalancer, probeBalancer, httpBalancer].map(({ accepted }) => accepted)).toEqual([1, 1, 1]);
     });
   },
   90_000,

@@ -33,7 +33,7 @@ function statesDuring(cluster: GroveCluster, work: (client: GroveClient) => Prom
 /** Pipelines more reads than the replica buffers, keeps pinging, and returns the error codes of the replies. */
 function readAsZooKeeperClient(cluster: GroveCluster): Promise<(number | undefined)[]> {
   return overSlowLink(cluster.zooKeeperEndpoints()[0] ?? '', async (proxy) => {
-    const socket = connectTcp(Number(proxy.endpoint.split(':')[1]), '127.0.0.1');
+    const socket = connectTcp(proxy.port, '127.0.0.1');
     const client = new TestConnection((bytes) => socket.write(bytes));
     socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined).on('close', () => client.closed());
