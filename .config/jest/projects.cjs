@@ -65,7 +65,6 @@ const long = [
   'integration/cli/diagnosis',
   'integration/storage/full-cluster',
   'integration/replication/leader-killed-20',
-  'integration/recipes/recipes-faults',
   'integration/recipes/recipes-kazoo',
   'integration/sessions/watcher-moved-20',
   'integration/server/peer-tls-rollout',

@@ -24,15 +24,11 @@ afterAll(async () => {
 
 const pathsOf = (items: readonly { readonly path: string }[]): string[] => items.map(({ path }) => path).sort();
 
-test('requests, results and errors are relative to the chroot, and nothing outside it is reported', async () => {
+test('multiRead, submit, ephemerals and quotas are relative to the chroot, and nothing outside it is reported', async () => {
   await using client = await api.connect({ endpoints: `${address}/outer/app` });
-  await expect(client.create('/a', '')).rejects.toMatchObject({ name: 'NONODE', path: '/a' });
-  expect((await client.create('/a', '', { parents: true })).path).toBe('/a');
+  await client.create('/a/b', 'b', { parents: true });
   expect((await client.create('/', '', { sequential: true, ephemeral: true })).path).toBe('/0000000001');
-  const { results } = await client.multi([{ type: 'create', path: '/a/b', data: 'b' }]);
-  expect(results[0]?.result).toMatchObject({ path: '/a/b' });
   expect((await client.multiRead([{ type: 'getData', path: '/a/b' }])).results[0]?.code).toBe(0);
-  expect(pathsOf((await client.getSubtree('/')).nodes)).toEqual(['/', '/0000000001', '/a', '/a/b']);
   const submitted = await new Promise((resolve) => {
     const create = encodeOperation({ type: 'create', path: '/s', data: new Uint8Array(0), kind: 'persistent', sequential: false });
     client.submit('create', create, (answer) => resolve(answer.result()));

@@ -31,37 +31,49 @@ const untilQueued = (path: string, count: number): Promise<boolean> =>
   until(`${path} has ${count} lock nodes`, 5_000, async () => (await lockNodes(path)) === count);
 
 describe('the client', () => {
-  test('put creates or updates, and put and delete check expectedMzxid', async () => {
-    const first = await client.put('/put/a', '1', { parents: true, expectedMzxid: -1 });
+  test('delete checks expectedMzxid, also in a multi and in writeOnce', async () => {
+    const first = await client.put('/put/a', '1', { parents: true });
     const second = await client.put('/put/a', '2');
-    expect([first.created, second.created]).toEqual([true, false]);
     const stale = { expectedMzxid: first.stat.mzxid };
-    await expect(client.put('/put/a', '3', stale)).rejects.toThrow('BADVERSION');
     await expect(client.delete('/put/a', stale)).rejects.toThrow('BADVERSION');
     await expect(client.multi([{ type: 'delete', path: '/put/a', ...stale }])).rejects.toThrow('BADVERSION');
     await expect(api.writeOnce(endpoints, { type: 'delete', path: '/put/a', version: null, ...stale })).rejects.toThrow('BADVERSION');
     await client.delete('/put/a', { expectedMzxid: second.stat.mzxid });
   });
 
-  test('concurrent updates create the znode and lose no change', async () => {
-    const results = await Promise.all(
-      Array.from({ length: 20 }, () => client.update('/sum', (now) => `${(now?.json<number>() ?? 0) + 1}`)),
-    );
-    expect(new Set(results.map(({ text }) => text)).size).toBe(20);
-    expect((await client.getData('/sum')).json()).toBe(20);
-  });
-
-  test('P7: a stream continues from the cursor of a paged subtree', async () => {
-    for (const path of ['/tree/a/x', '/tree/b']) await client.put(path, path, { parents: true });
-    const { nodes, cursor } = await client.getSubtree('/tree', { pageSize: 1 });
-    expect(nodes.map(({ text }) => text).sort()).toEqual(['', '', '/tree/a/x', '/tree/b']);
-    await client.put('/tree/b', '[1]');
+  test("a stream's events and the result of update have accessors, and a signal ends the stream", async () => {
     const controller = new AbortController();
-    await using stream = client.watchStream('/tree', { recursive: true, withData: true, startCursor: cursor, signal: controller.signal });
+    await using stream = client.watchStream('/updated', { withData: true, signal: controller.signal });
+    await stream.live();
+    expect((await client.update('/updated', () => '[1]')).text).toBe('[1]');
     expect((await stream.next()).value?.json()).toEqual([1]);
     const next = stream.next();
     controller.abort(new Error('stop'));
     await expect(next).rejects.toThrow('stop');
+  });
+
+  test('createdUpTo lists the children up to a zxid, newest first, even if the child with that zxid is gone', async () => {
+    await client.create('/aged', '');
+    const created = await Promise.all(Array.from({ length: 6 }, (_, n) => client.create(`/aged/${n}`, '')));
+    await client.delete('/aged/3');
+    const upTo = async (createdUpTo = 0): Promise<string[]> => {
+      const names: string[] = [];
+      for await (const { name } of client.children('/aged', { createdUpTo, pageSize: 2 })) names.push(name);
+      return names;
+    };
+    expect(await upTo(created[4]?.stat.czxid)).toEqual(['4', '2', '1', '0']);
+    expect(await upTo(created[3]?.stat.czxid)).toEqual(['2', '1', '0']);
+    expect(await upTo(0)).toEqual([]);
+    await expect(upTo(-1)).rejects.toThrow('createdUpTo must be a zxid');
+    await expect(client.getChildren('/aged', { createdUpTo: 5 } as object)).rejects.toThrow('unknown option createdUpTo');
+    await expect(client.children('/aged', { createdUpTo: 5, watch: () => undefined }).next()).rejects.toThrow('cannot be combined');
+  });
+
+  test('skipTag omits only the sequential children with that tag, and never the first of a page', async () => {
+    const names = ['R-0000000001', 'xR-0000000002', 'R-lock-0000000003', 'R-000000000x', 'R-0000000005', '0000000006', 'R-0000000007'];
+    for (const name of names) await client.create(`/tagged-R/${name}`, '', { parents: true });
+    const { value: page } = await client.getChildrenPages('/tagged-R', { skipTag: 'R-' }).next();
+    expect(page?.children.map(({ name }) => name)).toEqual(['R-0000000007', '0000000006', 'R-000000000x', 'R-lock-0000000003']);
   });
 
   test('accessors ignore a BOM, name the path in errors, and are invisible to existing programs', async () => {
@@ -139,20 +151,6 @@ describe('locks', () => {
     expect(await leader).toContain('the client was closed');
     await until('the session is closed', 10_000, () => grove.state === 'CLOSED');
     expect(await lockNodes('/slow-leader')).toBe(0);
-  });
-
-  test('a full quota fails the call and leaves no lock node', async () => {
-    await using grove = await connectRecipes({ endpoints });
-    await client.create('/full', '');
-    await client.setQuota('/full', { countHard: 1 });
-    await expect(grove.lock('/full')).rejects.toThrow('QUOTAEXCEEDED');
-    expect(await lockNodes('/full')).toBe(0);
-  });
-
-  test('a deleted lock node ends the work with a HoldLostError', async () => {
-    await using grove = await connectRecipes({ endpoints });
-    const work = grove.lock('/lost', ({ signal, znode }) => Promise.all([once(signal, 'abort'), client.delete(znode)]));
-    await expect(work).rejects.toThrow('its lock node was deleted');
   });
 });
 

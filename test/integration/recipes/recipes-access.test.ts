@@ -3,6 +3,7 @@ import { changePolicy, createPolicy, type Acl, type GroveClient } from '@grove/t
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { rightNames } from '@grove/access-policy';
+import { until } from '../../cluster/until';
 
 const digestOf = (credential: string): string => `${credential.split(':')[0]}:${createHash('sha1').update(credential).digest('base64')}`;
 const aclOf = (scheme: string, id: string): Acl[] => [{ rights: 31, identity: { scheme, id } }];
@@ -33,12 +34,7 @@ afterAll(async () => {
   await replica.stop();
 });
 
-async function eventually(check: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = Date.now() + 4_000; !(await check());) {
-    if (Date.now() > endMs) throw new Error(`still false: ${String(check)}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+const eventually = (check: () => boolean | Promise<boolean>): Promise<boolean> => until(String(check), 4_000, check);
 
 const mechanisms = {
   policy: {
@@ -55,20 +51,7 @@ const mechanisms = {
 describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   const { revoke, grant } = mechanisms[name];
 
-  test('a cache is no longer live after its access is revoked, and catches up after access is restored', async () => {
-    const path = `/${name}-cache`;
-    await admin.create(path, 'old');
-    await using cache = await grove.cache(path);
-    await revoke(path);
-    await admin.setData(path, 'new');
-    await grove.client.sync();
-    expect([cache.isLive, cache.get()?.text]).toEqual([false, 'old']);
-    await grant(path);
-    await eventually(() => cache.isLive);
-    expect(cache.get()?.text).toBe('new');
-  });
-
-  test('a cache whose root becomes unreadable keeps its content, reports no deletion, and reports the error', async () => {
+  test('a cache whose root becomes unreadable is not live, keeps its content, reports the error, and catches up afterwards', async () => {
     const path = `/${name}-root`;
     await admin.create(`${path}/child`, 'kept', { parents: true });
     await grove.client.sync();
@@ -78,9 +61,15 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     cache.onChange((change) => changes.push(change));
     const stop = grove.onEvent((event) => event.type === 'failed' && event.path === path && errors.push(String(event.error)));
     await revoke(path);
+    await admin.setData(path, 'new');
+    await grove.client.sync();
+    expect([cache.isLive, cache.get()?.text]).toEqual([false, '']);
     await eventually(() => errors.length > 0);
     stop();
     expect([errors[0], cache.get(`${path}/child`)?.text, changes]).toEqual([expect.stringContaining('NOAUTH'), 'kept', []]);
+    await grant(path);
+    await eventually(() => cache.isLive);
+    expect(cache.get()?.text).toBe('new');
   });
 
   test('a cache drops a child that it may no longer read, restores it when access returns, and reports later changes once', async () => {

@@ -1,6 +1,6 @@
 import { connect } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 
 let replica: LocalCluster;
 let grove: Recipes;
@@ -11,17 +11,22 @@ beforeAll(async () => {
 }, 60_000);
 
 afterAll(async () => {
-  await grove.client.close(0);
+  await grove.close();
   await replica.stop();
-});
-
-test('lock() throws if the options are passed before the work function', async () => {
-  await expect(grove.lock('/swapped', {} as never, (() => 1) as never)).rejects.toThrow('work function first');
 });
 
 const work = (): void => undefined;
 
 test.each<[string, () => unknown, string]>([
+  ...['', 'bad', '/', '/bad/', '//bad'].map((path): [string, () => unknown, string] => [
+    `lock on "${path}"`,
+    () => grove.lock(path),
+    'is not a valid recipe path',
+  ]),
+  ['lock with swapped arguments', () => grove.lock('/bad', {} as never, work as never), 'work function first'],
+  ['lock with an unknown naming', () => grove.lock('/bad', { naming: 'Kazoo' as never }), "must be 'curator' or 'kazoo'"],
+  ["semaphore with kazoo's naming", () => grove.semaphore('/bad', 2, { naming: 'kazoo' }), "kazoo's Semaphore"],
+  ['connect with a naming', () => connectRecipes({ endpoints: replica.endpoints, ...{ naming: 'kazoo' } }), 'unknown option naming'],
   ['lock with a promise as work', () => grove.lock('/bad', Promise.resolve() as never), 'options must be an object'],
   ['lock with a number as options', () => grove.lock('/bad', work, 5 as never), 'options must be an object'],
   ['lock with a misspelled option', () => grove.lock('/bad', work, { timeout: 5 } as never), 'unknown option timeout'],
@@ -36,12 +41,6 @@ test.each<[string, () => unknown, string]>([
 ])('%s is rejected before anything is created', async (_name, call, message) => {
   await expect(Promise.resolve().then(call)).rejects.toThrow(message);
   expect(await grove.client.exists('/bad')).toBeNull();
-});
-
-test('queue directories are persistent', async () => {
-  await grove.queue('/q').put('a');
-  await grove.queue('/q').take(() => undefined);
-  for (const path of ['/q/entries', '/q/taken']) expect((await grove.client.exists(path))?.kind).toBe('persistent');
 });
 
 test('cache.until rejects after close', async () => {
@@ -68,9 +67,4 @@ test.each([
   const callsBeforeResponse = onAbort.mock.calls.length;
   await closed;
   expect(callsBeforeResponse).toBe(1);
-});
-
-test('once() honors timeoutMs while the cluster is down', async () => {
-  await replica.stop();
-  await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
 });

@@ -1,7 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Right, anyone } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/typescript/recipes';
+import { WaitTimeoutError, connectRecipes, type Queue, type Recipes } from '@grove/typescript/recipes';
 import { until } from '../../cluster/until';
 
 let replica: LocalCluster;
@@ -14,7 +13,7 @@ beforeAll(async () => {
 }, 60_000);
 
 afterAll(async () => {
-  await grove.client.close(0);
+  await grove.close();
   await replica.stop();
 });
 
@@ -25,32 +24,6 @@ const childrenOf = async (path: string) => (await grove.client.getChildren(path)
 const kindOf = async (path: string) => (await grove.client.exists(path))?.kind;
 
 describe('retries', () => {
-  /**
-   * Takes `count` items from the queue without backoff and returns their texts. Processing fails for items whose text starts with `bad`.
-   */
-  async function takeInOrder(queue: Queue, count: number): Promise<string[]> {
-    const seen: string[] = [];
-    const work = ({ text }: TakenItem): void => {
-      seen.push(text);
-      if (text.startsWith('bad')) fail();
-    };
-    for (let n = 0; n < count; n++) await queue.take(work, { retryDelayMs: 0 }).catch(() => undefined);
-    return seen;
-  }
-
-  test('retries of a high-priority item that always fails alternate with the items behind it', async () => {
-    const queue = grove.queue('/retry/one');
-    await queue.put('bad', { priority: 0 });
-    for (const text of ['a', 'b']) await queue.put(text);
-    expect(await takeInOrder(queue, 5)).toEqual(['bad', 'a', 'bad', 'b', 'bad']);
-  });
-
-  test('failing items are retried round-robin', async () => {
-    const queue = grove.queue('/retry/several');
-    for (const text of ['bad1', 'bad2', 'bad3']) await queue.put(text);
-    expect((await takeInOrder(queue, 12)).slice(-3).sort()).toEqual(['bad1', 'bad2', 'bad3']);
-  });
-
   test('an item that the worker may not read does not block the others', async () => {
     const queue = grove.queue('/retry/unreadable');
     const acl = [{ rights: Right.write, identity: anyone }];
@@ -58,7 +31,8 @@ describe('retries', () => {
     await grove.client.create('/retry/unreadable/entries', null);
     await grove.client.create('/retry/unreadable/entries/entry-100-', 'secret', { sequential: true, acl });
     await queue.put('a');
-    expect(await takeInOrder(queue, 2)).toEqual(['a']);
+    const take = (): Promise<unknown> => queue.take(({ text }) => text, { retryDelayMs: 0 }).catch(() => []);
+    expect([await take(), await take()].flat()).toEqual(['a']);
   });
 
   test('the backoff applies to all workers until it expires', async () => {
@@ -72,14 +46,6 @@ describe('retries', () => {
     expect(await other.queue(queue.path).take(({ attempt }) => attempt)).toBe(3);
     expect(performance.now() - beforeMs).toBeGreaterThanOrEqual(395);
     expect(await childrenOf('/retry/backoff/attempts')).toEqual([]);
-  });
-
-  test("counts a failed attempt if the worker's session ends while it processes the item", async () => {
-    const queue = grove.queue('/retry/crash');
-    await queue.put('a');
-    const other = await connectAnother();
-    await expect(other.queue(queue.path).take(() => other.close())).rejects.toThrow('no longer held');
-    expect(await queue.take(({ attempt }) => attempt)).toBe(2);
   });
 
   test('removes the attempt record of an item that another client consumed', async () => {
@@ -121,6 +87,23 @@ describe('directories', () => {
     await queue.put('c');
     expect(await queue.take(({ text }) => text)).toBe('c');
     expect(await kinds()).toEqual(['persistent', 'persistent']);
+  });
+
+  // kazoo's LockingQueue does not expect its directories to disappear.
+  test('the directories are persistent, also if a worker has waited below a container', async () => {
+    await grove.client.create('/parent', null, { container: true });
+    const queue = grove.queue('/parent/a/q');
+    await expect(queue.take(fail, { timeoutMs: 100 })).rejects.toThrow(WaitTimeoutError);
+    await queue.put('a');
+    await queue.take(() => undefined);
+    expect(await Promise.all(['/parent/a/q/entries', '/parent/a/q/taken'].map(kindOf))).toEqual(['persistent', 'persistent']);
+  });
+
+  test('size includes delayed items, for which timeoutMs 0 does not wait', async () => {
+    const queue = grove.queue('/delayed');
+    await queue.put('a', { delayMs: 600_000 });
+    expect(await queue.size()).toBe(1);
+    await expect(queue.take(fail, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
   });
 
   test('concurrent puts on a new queue keep their order', async () => {
@@ -174,60 +157,4 @@ test('if take() is aborted while claiming an item, the item remains available to
   });
   await expect(queue.take(fail, { signal: controller.signal }).finally(() => spy.mockRestore())).rejects.toThrow('aborted by the test');
   expect(await queue.take(({ text, attempt }) => [text, attempt])).toEqual(['a', 1]);
-});
-
-describe('with the cluster down', () => {
-  let closing: Recipes;
-  let expiring: Recipes;
-  let idle: Promise<unknown>;
-  let busy: Promise<unknown>;
-  const shutdown = new AbortController();
-  const calls: [string, (queue: Queue, options: { signal?: AbortSignal; timeoutMs?: number }) => Promise<unknown>][] = [
-    ['put', (queue, options) => queue.put('a', options)],
-    ['size', (queue, options) => queue.size(options)],
-    ['take', (queue, options) => queue.take(fail, options)],
-  ];
-
-  beforeAll(async () => {
-    closing = await connectAnother();
-    expiring = await connectRecipes({ endpoints: replica.endpoints, sessionTimeoutMs: 2_000, giveUpAfterMs: 4_000 });
-    idle = closing.queue('/down/idle').take(fail).catch(String);
-    await expiring.queue('/down/busy').put('a');
-    let stopped: Promise<void> | undefined;
-    busy = expiring
-      .queue('/down/busy')
-      .take(() => (stopped = replica.stop()), { signal: shutdown.signal })
-      .catch(String);
-    await until('the worker has stopped the replica', 10_000, () => stopped !== undefined);
-    await stopped;
-  }, 30_000);
-
-  test.each(calls)('%s honours timeoutMs and signal', async (_, call) => {
-    await expect(call(grove.queue('/down/q'), { timeoutMs: 30 })).rejects.toThrow(WaitTimeoutError);
-    await expect(call(grove.queue('/down/q'), { signal: AbortSignal.timeout(30) })).rejects.toMatchObject({ name: 'TimeoutError' });
-  });
-
-  test('close() immediately ends a take() that is waiting for an item', async () => {
-    void closing.close();
-    expect(await Promise.race([idle, sleep(1_000, 'still waiting')])).toContain('closed');
-    await closing.client.close(0);
-  });
-
-  test('timeoutMs 0 does not wait for the cluster to return', async () => {
-    await Promise.all(calls.map(([, call]) => expect(call(expiring.queue('/down/q'), { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError)));
-  });
-
-  test('take() does not wait for the cluster to come back after its work function has finished', async () => {
-    shutdown.abort();
-    expect(await busy).toContain('HoldLostError');
-  });
-
-  test('close() ends calls that wait for a new session', async () => {
-    await until('the client has given up its session', 10_000, () => expiring.client.state === 'CLOSED');
-    const waiting = Promise.all(calls.map(([, call]) => call(expiring.queue('/down/q'), {}).catch(String)));
-    await expiring.close();
-    expect(await Promise.race([waiting, sleep(1_000, 'still waiting')])).toEqual(
-      calls.map(() => expect.stringContaining('closed') as string),
-    );
-  }, 15_000);
 });

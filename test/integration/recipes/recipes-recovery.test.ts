@@ -54,19 +54,6 @@ async function waitAtBarrier(grove: Recipes, path: string): Promise<{ readonly o
   return { outcome };
 }
 
-test('a program that calls no recipe gets a new session, and its listener spans all of them', async () => {
-  const grove = await open();
-  const states: string[] = [];
-  grove.onState((state) => state !== 'CONNECTING' && states.push(state));
-  for (const count of [2, 4]) {
-    await closeSession(grove);
-    await until('the session is replaced', WAIT_MS, () => states.length === count);
-    expect(await grove.client.exists('/open')).not.toBeNull();
-  }
-  await grove.close();
-  expect(states).toEqual(['EXPIRED', 'CONNECTED', 'EXPIRED', 'CONNECTED', 'CLOSED']);
-});
-
 test('a session that the program has closed is replaced only on demand, so that the process can exit', async () => {
   await using grove = await open();
   await grove.client.close();

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -36,6 +37,8 @@ const timedCalls: [string, (grove: Recipes, path: string, options: { timeoutMs?:
   ['register', (grove, path, options) => grove.register(path, '', options)],
   ['counter.value', (grove, path, options) => grove.counter(path).value(options)],
   ['counter.add', (grove, path, options) => grove.counter(path).add(1, options)],
+  ['queue.put', (grove, path, options) => grove.queue(path).put('', options)],
+  ['queue.size', (grove, path, options) => grove.queue(path).size(options)],
   ['queue.take', (grove, path, options) => grove.queue(path).take(work, options)],
 ];
 
@@ -55,6 +58,29 @@ const waits: [string, Wait, string][] = [
         const result: Promise<unknown> = grove.once(path, () => new Promise<void>((finish) => prepared(() => (finish(), result))));
       }),
     'HoldLostError',
+  ],
+  [
+    'queue.take that is aborted when its work ends',
+    async (grove, path) => {
+      const stopping = new AbortController();
+      const { signal } = stopping;
+      await grove.queue(path).put('');
+      return new Promise((prepared) => {
+        const result: Promise<unknown> = grove
+          .queue(path)
+          .take(() => (prepared(() => (stopping.abort(), result)), once(signal, 'abort')), { signal });
+      });
+    },
+    'HoldLostError',
+  ],
+  [
+    'queue.take that waits for an item, after close',
+    async (_grove, path, endpoint) => {
+      const grove = await connectRecipes({ endpoints: [endpoint] });
+      const taking = grove.queue(path).take(work);
+      return () => (void grove.close(), taking.finally(() => grove.client.close(0)));
+    },
+    'closed',
   ],
   [
     'watchStream.live after return',
@@ -112,15 +138,15 @@ const waits: [string, Wait, string][] = [
     (_grove, _path, endpoint) => () => api.connect({ endpoints: [endpoint], signal: AbortSignal.timeout(50) }),
     'aborted',
   ],
-  [
-    'a call that waits for a new session, after close',
+  ...timedCalls.map(([name, call]): [string, Wait, string] => [
+    `${name} that waits for a new session, after close`,
     async (_grove, path, endpoint) => {
       const grove = await connectRecipes({ endpoints: [endpoint], connectTimeoutMs: 20_000 });
       await grove.client.close();
-      return () => Promise.all([grove.counter(path).value(), grove.close()]);
+      return () => Promise.all([call(grove, path, {}), grove.close()]);
     },
     'the client was closed',
-  ],
+  ]),
 ];
 
 let replica: LocalCluster;

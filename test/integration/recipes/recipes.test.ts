@@ -1,13 +1,13 @@
+/** What only the TypeScript recipes offer. The scenarios in test/clients/conformance check the behaviour that all clients share. */
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client, credentials } from '@grpc/grpc-js';
-import { ErrorCode, GroveError } from '@grove/typescript';
+import { ErrorCode, GroveError, terminateSession } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
-import { seededRandom, testSeed } from '@grove/test-kit';
-import { type HoldKind } from '@grove/wire';
-import type { HoldRequest, HoldResponse } from '@grove/recipes';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
+import { FaultProxy } from '../../cluster/fault-proxy';
 import { until } from '../../cluster/until';
-import { decodeHoldResponse, encodeHoldRequest } from '../../locks/hold-codec';
+
+jest.setTimeout(30_000);
 
 /** All tests share one replica and use separate paths. */
 let grove: LocalCluster;
@@ -26,27 +26,13 @@ afterAll(async () => {
   await grove.stop();
 });
 
-describe('lock', () => {
-  test("is exclusive, is granted in each session's call order, and has increasing fencing tokens", async () => {
-    const seen: string[] = [];
-    const tokens: number[] = [];
-    let inside = 0;
-    const work = (name: string) => async (hold: { readonly token: number }) => {
-      expect((inside += 1)).toBe(1);
-      seen.push(name);
-      tokens.push(hold.token);
-      await sleep(2);
-      inside -= 1;
-      return name;
-    };
-    const all = [];
-    for (let n = 0; n < 10; n++) all.push(one.lock('/locks/order', work(`${n}`)), other.lock('/locks/order', work(`o${n}`)));
-    expect((await Promise.all(all)).sort()).toEqual([...seen].sort());
-    expect(seen.filter((name) => !name.startsWith('o'))).toEqual(Array.from({ length: 10 }, (_, n) => `${n}`));
-    expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
-    expect(await one.client.getChildren('/locks/order')).toMatchObject({ children: [] });
-  });
+afterEach(() => jest.restoreAllMocks());
 
+const times = <T>(count: number, make: (n: number) => T): T[] => Array.from({ length: count }, (_, n) => make(n));
+const untilQueued = (path: string, count: number): Promise<unknown> =>
+  until(`${path} has ${count} lock nodes`, 10_000, async () => ((await one.client.exists(path))?.numChildren ?? 0) === count);
+
+describe('lock', () => {
   test('is released at the end of an `await using` block, even if the block throws', async () => {
     const failing = async (): Promise<void> => {
       await using hold = await one.lock('/locks/block');
@@ -68,17 +54,24 @@ describe('lock', () => {
     setTimeout(() => stopping.abort(reason), 20);
     await expect(waiting).rejects.toBe(reason);
     await expect(other.lock('/locks/late', { signal: stopping.signal })).rejects.toBe(reason);
-    await until('only the holder is left', 5_000, async () => (await one.client.getChildren('/locks/late')).children.length === 1);
+    await untilQueued('/locks/late', 1);
     await hold.release();
   });
 
-  test('notifies the holder if its lock node is deleted', async () => {
-    const hold = await one.lock('/locks/deleted');
-    const aborted = new Promise((resolve) => hold.signal.addEventListener('abort', resolve));
-    await other.client.delete(hold.znode);
-    await aborted;
+  test('a lock is lost if its node is replaced before the holder has set its watch', async () => {
+    const client = one.client.unordered;
+    const read = jest.spyOn(client, 'getData').mockImplementationOnce(async (path, options) => {
+      await client.multi([
+        { type: 'delete', path },
+        { type: 'create', path, data: '', kind: 'ephemeral' },
+      ]);
+      return client.getData(path, options);
+    });
+    await using hold = await one.lock('/replaced');
+    await until('the lock is lost', 5_000, () => !hold.isHeld);
     expect(hold.signal.reason).toMatchObject({ name: 'HoldLostError', lost: 'deleted' });
-    await hold.release();
+    expect(String(hold.signal.reason)).toContain('its lock node was deleted');
+    expect(read.mock.calls[0]?.[0]).toBe(hold.znode);
   });
 
   test("P12: a lost lock blocks the application's writes, but not the recipes' own, until it is released", async () => {
@@ -135,42 +128,27 @@ describe('lock', () => {
     expect(events).toEqual([{ type: 'failed', path: '/locks/throttled', error }]);
   });
 
-  test('the call rejects if its work finishes after the lock was lost, and the lock can be acquired again in a new session', async () => {
-    const events: string[] = [];
-    const ownClient = await connectRecipes({ endpoints: grove.endpoints });
-    ownClient.onEvent(({ type }) => events.push(type));
-    const work = ownClient.lock('/locks/lost', async ({ signal }) => {
-      await ownClient.client.close();
-      expect(signal.aborted).toBe(true);
-    });
-    await expect(work).rejects.toThrow(HoldLostError);
-    expect(await ownClient.lock('/locks/lost', () => 'again')).toBe('again');
-    expect(events).toEqual(['renewed']);
-    await ownClient.close();
-    await expect(ownClient.lock('/locks/lost')).rejects.toThrow('closed');
-  });
-
-  test('requeues a waiter whose session ends', async () => {
-    const ownClient = await connectRecipes({ endpoints: grove.endpoints });
-    const hold = await one.lock('/locks/again');
-    const waiting = ownClient.lock('/locks/again', () => 'held');
-    await until('the waiter is queued', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
-    await ownClient.client.close();
-    await until('the waiter is queued again', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
-    await hold.release();
-    expect(await waiting).toBe('held');
-    await ownClient.close();
-  });
-
-  test.each(['', 'locks', '/', '/locks/', '//locks'])('rejects the path "%s"', async (path) => {
-    await expect(one.lock(path)).rejects.toThrow('is not a valid recipe path');
+  test('leaves no lock node if its timeouts expire while connections are reset', async () => {
+    const proxy = await FaultProxy.start(grove.endpoints.join());
+    const own = await connectRecipes({ endpoints: proxy.endpoint });
+    try {
+      await one.lock('/locks/impatient');
+      for (let round = 0; round < 20; round++) {
+        setTimeout(() => proxy.disconnect(), round % 10);
+        await expect(own.lock('/locks/impatient', { timeoutMs: 10 })).rejects.toThrow(WaitTimeoutError);
+        await own.client.sync();
+      }
+      await untilQueued('/locks/impatient', 1);
+    } finally {
+      await own.close().finally(() => proxy.close());
+    }
   });
 });
 
 test('a release wakes one waiter, not all', async () => {
   const hold = await one.lock('/locks/herd');
-  const waiting = Array.from({ length: 20 }, () => other.lock('/locks/herd'));
-  await until('all waiters are queued', 5_000, async () => (await one.client.getChildren('/locks/herd')).children.length === 21);
+  const waiting = times(20, () => other.lock('/locks/herd'));
+  await untilQueued('/locks/herd', 21);
   // After this round trip, the waiters have received the responses to their creates, and list the queue.
   await other.client.sync();
   await sleep(100);
@@ -179,183 +157,128 @@ test('a release wakes one waiter, not all', async () => {
   await Promise.race(waiting);
   await sleep(100);
   expect(list).toHaveBeenCalledTimes(1);
-  list.mockRestore();
   for (const next of waiting) await (await next).release();
 });
 
-test('respects Curator and kazoo locks on the same path', async () => {
-  const { client } = other;
-  const foreign = async (name: string) => (await client.create(`/locks/foreign/${name}`, '', { ephemeral: true, sequential: true })).path;
-  await one.lock('/locks/foreign', () => undefined);
-  for (const name of ['_c_6f1d2c3b-0000-4000-8000-000000000000-lock-', '0123456789abcdef0123456789abcdef__lock__']) {
-    const before = await foreign(name);
-    await expect(one.lock('/locks/foreign', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-    const next = one.lock('/locks/foreign');
-    await client.delete(before);
-    await (await next).release();
-  }
-  const reader = await foreign('_c_6f1d2c3b-0000-4000-8000-000000000000-__READ__');
-  await one.readLock('/locks/foreign', () => undefined, { timeoutMs: 0 });
-  await expect(one.writeLock('/locks/foreign', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-  await client.delete(reader);
-});
-
-test('RecipeService callers share the lock queue and discover the same instances', async () => {
-  const channel = new Client(grove.endpoints[0] ?? '', credentials.createInsecure());
-  const call = (kind: HoldKind, path: string, more: Partial<HoldRequest> = {}): Promise<HoldResponse> => {
-    const none = { permits: 2, timeoutMs: 0, data: null, token: 0, waitMs: 100, release: false, credentials: [] };
-    const request = encodeHoldRequest({ ...none, path, id: `the caller of ${path} as ${kind}`, kind, ...more });
-    return new Promise((resolve, reject) => {
-      channel.makeUnaryRequest(
-        '/grove.v1.RecipeService/Hold',
-        (bytes: Buffer) => bytes,
-        decodeHoldResponse,
-        Buffer.from(request),
-        (error, response) => {
-          if (error !== null || response === null || response === undefined) reject(error ?? new Error('no response'));
-          else resolve(response);
-        },
-      );
-    });
-  };
-  const hold = await one.lock('/both/lock');
-  expect(await call('exclusive', '/both/lock')).toMatchObject({ state: 'queued', ahead: 1 });
-  await hold.release();
-  const held = await call('exclusive', '/both/lock', { waitMs: 2_000 });
-  expect(held).toMatchObject({ state: 'held' });
-  await expect(one.lock('/both/lock', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-  const next = one.lock('/both/lock', ({ token }) => token);
-  await call('exclusive', '/both/lock', { release: true });
-  expect(await next).toBeGreaterThan(held.state === 'held' ? held.token : Infinity);
-
-  const permits = [await one.semaphore('/both/permits', 2), await one.semaphore('/both/permits', 2)];
-  expect(await call('semaphore', '/both/permits')).toMatchObject({ state: 'queued', ahead: 1 });
-  for (const permit of permits) await permit.release();
-
-  const instances = await one.discover('/both/service');
-  expect(await call('instance', '/both/service', { data: Buffer.from('foreign') })).toMatchObject({ state: 'held' });
-  expect((await instances.atLeast(1)).map(({ text }) => text)).toEqual(['foreign']);
-  await instances.close();
-  channel.close();
-});
-
-test('readers share the lock, a writer is exclusive, and later readers wait behind the writer', async () => {
-  const readers = [await one.readLock('/locks/rw'), await other.readLock('/locks/rw')];
-  let wrote = false;
-  const writer = other.writeLock('/locks/rw', async () => {
-    await sleep(20);
-    wrote = true;
-  });
-  await until('the writer waits', 5_000, async () => (await one.client.getChildren('/locks/rw')).children.length === 3);
-  await expect(one.readLock('/locks/rw', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-  const late = one.readLock('/locks/rw', () => wrote);
-  for (const reader of readers) await reader.release();
-  await writer;
-  expect(await late).toBe(true);
-});
-
-test(`a semaphore admits as many holders as it has permits, in any release order (seed ${testSeed()})`, async () => {
-  const random = seededRandom(testSeed());
-  let inside = 0;
-  let peak = 0;
-  const work = async (): Promise<void> => {
-    inside += 1;
-    peak = Math.max(peak, inside);
-    await until('all permits have been in use', 30_000, () => peak >= 3);
-    await sleep(1 + random() * 20);
-    inside -= 1;
-  };
-  await Promise.all(Array.from({ length: 30 }, (_, n) => (n % 2 === 0 ? one : other).semaphore('/permits', 3, work)));
-  expect(peak).toBe(3);
-  const [first, second] = [await one.semaphore('/permits', 2), await one.semaphore('/permits', 2)];
-  const third = other.semaphore('/permits', 2);
-  await sleep(50);
-  await second.release();
-  await (await third).release();
+test('waiters get a lock in order without reading the whole queue, and one that leaves does not admit its successor', async () => {
+  const fullListings = jest.spyOn(one.client.unordered, 'children');
+  const first = await one.lock('/line');
+  const leaving = new AbortController();
+  const order: number[] = [];
+  const waiters = times(40, (n) => one.lock('/line', () => order.push(n), n % 4 === 0 ? {} : { signal: leaving.signal }).catch(() => 0));
+  await untilQueued('/line', 41);
+  leaving.abort();
+  await untilQueued('/line', 11);
+  await one.client.sync();
+  expect(order).toEqual([]);
   await first.release();
+  await Promise.all(waiters);
+  expect(order).toEqual(times(10, (n) => 4 * n));
+  expect(fullListings).not.toHaveBeenCalled();
 });
 
-test('a leader keeps leadership until its work finishes, then the next candidate takes over', async () => {
+test('a reader waits for a writer that is many readers ahead of it', async () => {
+  const writer = await one.writeLock('/shared');
+  const readers = times(30, () => one.readLock('/shared'));
+  await untilQueued('/shared', 31);
+  await expect(one.readLock('/shared', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
+  await writer.release();
+  expect((await Promise.all(readers)).filter(({ isHeld }) => isHeld)).toHaveLength(30);
+});
+
+test('a semaphore with many permits admits no more than that number', async () => {
+  const holds = await Promise.all(times(30, () => one.semaphore('/many-permits', 30)));
+  await expect(one.semaphore('/many-permits', 30, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
+  const waiter = one.semaphore('/many-permits', 30);
+  await holds[0]?.release();
+  expect((await waiter).isHeld).toBe(true);
+});
+
+test('elect rejects if its signal is aborted or its work fails, and resigns', async () => {
   const stopping = new AbortController();
-  const first = one.elect('/leader', ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', resolve)), {
-    data: 'first',
-    signal: stopping.signal,
-  });
-  const leader = async (): Promise<string> => Buffer.from((await other.leader('/leader'))?.data ?? []).toString();
-  await until('the first candidate is the leader', 5_000, async () => (await leader()) === 'first');
-  const second = other.elect('/leader', () => leader(), { data: 'second' });
-  stopping.abort();
-  await expect(first).rejects.toThrow('aborted');
-  expect(await second).toBe('second');
-  expect(await other.leader('/leader')).toBeNull();
+  await expect(
+    one.elect('/leader', ({ signal }) => (setImmediate(() => stopping.abort()), once(signal, 'abort')), { signal: stopping.signal }),
+  ).rejects.toThrow('aborted');
+  await expect(one.elect('/leader', () => Promise.reject(new Error('the work failed')))).rejects.toThrow('the work failed');
+  expect(await one.leader('/leader')).toBeNull();
 });
 
-test('a leader whose session ended campaigns again', async () => {
-  const ownClient = await connectRecipes({ endpoints: grove.endpoints });
-  let terms = 0;
-  const result = await ownClient.elect('/leader-again', async ({ signal }) => {
-    terms += 1;
-    if (terms === 1) await ownClient.client.close();
-    signal.throwIfAborted();
-    return terms;
-  });
-  expect(result).toBe(2);
-  await expect(ownClient.elect('/leader-again', () => Promise.reject(new Error('the work failed')))).rejects.toThrow('the work failed');
-  await ownClient.close();
+test('an observer reports each leader once, also across a replaced session', async () => {
+  await using watching = await connectRecipes({ endpoints: grove.endpoints });
+  const observer = await watching.observeLeader('/election');
+  const seen: unknown[] = [];
+  observer.onChange((leader) => seen.push(leader?.text ?? null));
+  const first = await one.campaign('/election', { data: 'first' });
+  const second = one.campaign('/election', { data: 'second' });
+  expect((await observer.elected()).token).toBe(first.token);
+  const { sessionId } = watching.client;
+  await terminateSession(grove.endpoints.join(), sessionId, { force: true });
+  await first.release();
+  await until('the second leader is seen', 10_000, () => watching.client.sessionId !== sessionId && observer.isLive && seen.length > 1);
+  await (await second).release();
+  await until('no leader is seen', 10_000, () => observer.leader === null);
+  expect(seen).toEqual(['first', 'second', null]);
 });
 
-test('a barrier blocks all waiters until it is removed', async () => {
-  const barrier = one.barrier('/gates/a');
-  await barrier.wait();
-  await barrier.create();
-  await barrier.create();
-  await expect(other.barrier('/gates/a').wait({ timeoutMs: 20 })).rejects.toThrow(WaitTimeoutError);
-  const waiting = [one, other].map((recipes) => recipes.barrier('/gates/a').wait());
-  await barrier.remove();
-  await barrier.remove();
-  await Promise.all(waiting);
+test('removing a barrier is idempotent', () => expect(one.barrier('/gates/missing').remove()).resolves.toBeUndefined());
+
+test('P12: every kind of hold reports its loss after a pause, before any timer has fired', async () => {
+  const sessionTimeoutMs = 1_000;
+  await using own = await connectRecipes({ endpoints: grove.endpoints, sessionTimeoutMs });
+  await own.queue('/paused/queue').put('');
+  const signals: AbortSignal[] = [];
+  const keep = ({ signal }: { readonly signal: AbortSignal }): Promise<unknown> => (signals.push(signal), once(signal, 'abort'));
+  const resigning = new AbortController();
+  const calls = [
+    own.lock('/paused/lock', keep),
+    own.writeLock('/paused/rw', keep),
+    own.semaphore('/paused/permits', 1, keep),
+    own.queue('/paused/queue').take(keep),
+    own.doubleBarrier('/paused/group', 1, keep),
+    own.once('/paused/once', keep),
+    own.elect('/paused/leader', keep, { signal: resigning.signal }),
+  ];
+  const ended = Promise.allSettled(calls);
+  await until('everything is held', 10_000, () => signals.filter(({ aborted }) => !aborted).length === calls.length);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, sessionTimeoutMs);
+  expect(signals.map(({ aborted }) => aborted)).toEqual(calls.map(() => true));
+  resigning.abort();
+  await ended;
 });
 
-test(`a double barrier admits only complete groups, and releases a group when all its members are done (seed ${testSeed()})`, async () => {
-  const random = seededRandom(testSeed());
-  let running = 0;
-  let finished = 0;
-  const member = async (recipes: Recipes): Promise<number> => {
-    await recipes.doubleBarrier('/rounds', 3, async () => {
-      running += 1;
-      await until('the first group runs concurrently', 30_000, () => running >= 3);
-      await sleep(random() * 30);
-      finished += 1;
-    });
-    return finished;
-  };
-  await expect(one.doubleBarrier('/rounds', 3, () => undefined, { timeoutMs: 20 })).rejects.toThrow(WaitTimeoutError);
-  const ends = await Promise.all([one, other, one].map(member));
-  expect(ends).toEqual([3, 3, 3]);
-  const incomplete = [one, other].map(member);
-  await sleep(50);
-  expect(running).toBe(3);
-  await Promise.all([...incomplete, ...[one, one, other, one].map(member)]);
-  expect(finished).toBe(9);
-});
-
-test('discovery returns the live instances with their latest data', async () => {
-  const web = await other.discover('/services/web');
-  expect(web.instances).toEqual([]);
-  const ownClient = await connectRecipes({ endpoints: grove.endpoints });
-  const registration = await ownClient.register('/services/web', 'a:1');
-  await one.register('/services/web', 'b:1');
+test('a waiter, a leader and a registration continue after the program has closed their session', async () => {
+  await using own = await connectRecipes({ endpoints: grove.endpoints });
+  await using web = await other.discover('/again/service');
+  const registration = await own.register('/again/service', 'a:1');
+  await one.register('/again/service', 'b:1');
   expect((await web.atLeast(2)).map(({ text }) => text)).toEqual(['a:1', 'b:1']);
   await registration.update('a:2');
-  await ownClient.client.close();
+  const hold = await one.lock('/again/lock');
+  const waiting = own.lock('/again/lock', () => 'held');
+  await untilQueued('/again/lock', 2);
+  const events: string[] = [];
+  own.onEvent(({ type }) => events.push(type));
+  let terms = 0;
+  await own.elect('/again/leader', async ({ signal }) => {
+    if (++terms === 1) await own.client.close();
+    signal.throwIfAborted();
+  });
+  await hold.release();
+  expect([terms, await waiting, events]).toEqual([2, 'held', ['renewed']]);
   await until('the instance is registered again', 5_000, () => web.instances.map(({ text }) => text).join() === 'b:1,a:2');
-  // Another client can receive the event before the owner receives its response.
-  await one.client.delete(await until('the owner knows its znode', 5_000, () => registration.znode));
-  await until('the instance is registered once more', 5_000, () => web.instances.length === 2);
-  await registration.remove();
-  await until('the instance is removed', 5_000, () => web.instances.length === 1);
-  await web.close();
-  await ownClient.close();
+});
+
+test('close waits for the writes of the client and the recipes that were not awaited', async () => {
+  const writer = await connectRecipes({ endpoints: grove.endpoints, maxInFlight: 10 });
+  const calls = Array.from({ length: 100 }, (_, at) => [
+    writer.client.put(`/written/${at}`, '', { parents: true }),
+    writer.queue('/jobs').put(''),
+  ]);
+  const all = Promise.all([...calls.flat(), writer.counter('/count').add(), writer.barrier('/gate').create()]);
+  await writer.close();
+  await all;
+  await one.client.sync();
+  expect([(await one.client.exists('/written'))?.numChildren, await one.queue('/jobs').size()]).toEqual([100, 100]);
 });
 
 describe('cache', () => {
@@ -429,49 +352,15 @@ describe('cache', () => {
   });
 });
 
-test('a counter applies each increment exactly once', async () => {
-  const counter = one.counter('/counts/a');
-  expect(await counter.value()).toBe(0);
-  await Promise.all(Array.from({ length: 20 }, (_, n) => (n % 2 === 0 ? one : other).counter('/counts/a').add(n)));
-  expect(await counter.value()).toBe(190);
-  expect(await counter.add(-200)).toBe(-10);
-  await one.client.setData('/counts/a', 'text');
+test.each([5, 50])('each of %i concurrent additions of one client takes one log entry', async (count) => {
+  const counter = one.counter(`/count-${count}`);
+  expect([await counter.value(), await counter.add(0)]).toEqual([0, 0]);
+  const writes = jest.spyOn(one.client, 'setData');
+  expect(await Promise.all(times(count, () => counter.add()))).toEqual(times(count, (n) => n + 1));
+  expect(writes).toHaveBeenCalledTimes(count);
+  expect(await counter.add(-100)).toBe(count - 100);
+  await one.client.setData(`/count-${count}`, 'text');
   await expect(counter.add()).rejects.toThrow('which is not an integer');
-});
-
-describe('queue', () => {
-  test('delivers by priority, then by age, and delivers a delayed item when it is due', async () => {
-    const queue = one.queue('/jobs/a');
-    await queue.put('later', { delayMs: 2_000, priority: 0 });
-    for (const [data, priority] of [
-      ['c', 100],
-      ['d', 100],
-      ['a', 5],
-      ['b', 5],
-    ] as const)
-      await queue.put(data, { priority });
-    expect(await queue.size()).toBe(5);
-    const seen: string[] = [];
-    for (let n = 0; n < 5; n++) await other.queue('/jobs/a').take(({ text }) => seen.push(text));
-    expect(seen).toEqual(['a', 'b', 'c', 'd', 'later']);
-    expect(await queue.size()).toBe(0);
-    await expect(queue.take(() => undefined, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-    await expect(queue.take(() => undefined, { timeoutMs: 20 })).rejects.toThrow(WaitTimeoutError);
-  });
-
-  test('delivers an item to one worker, and redelivers it if the work fails', async () => {
-    const queue = one.queue('/jobs/b');
-    const seen: string[] = [];
-    const workers = [one, other, one].map(async (recipes) => {
-      for (let n = 0; n < 10; n++) await recipes.queue('/jobs/b').take(({ text }) => seen.push(text));
-    });
-    for (let n = 0; n < 30; n++) await queue.put(`${n}`);
-    await Promise.all(workers);
-    expect(seen.map(Number).sort((a, b) => a - b)).toEqual(Array.from({ length: 30 }, (_, n) => n));
-    await queue.put('hard');
-    await expect(queue.take(() => Promise.reject(new Error('failed')))).rejects.toThrow('failed');
-    expect(await other.queue('/jobs/b').take(({ text }) => text)).toBe('hard');
-  });
 });
 
 test('once() runs the work in only one caller and returns the result to all callers', async () => {
@@ -490,9 +379,8 @@ test('once() runs the work in only one caller and returns the result to all call
 });
 
 test('once() continues if its session ends during the first read', async () => {
-  const read = jest
+  jest
     .spyOn(one.client.unordered, 'getData')
     .mockRejectedValueOnce(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session has expired'));
   expect(await one.once('/once/renewed', () => 'done')).toBe('done');
-  read.mockRestore();
 });
