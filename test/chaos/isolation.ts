@@ -32,7 +32,7 @@ export async function runIsolated(): Promise<number | null> {
   const probe = 'ip link set lo up && ip link add probe type bridge && command -v nsenter';
   const flags = UNSHARE_FLAGS.find((each) => spawnSync('unshare', [...each, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0);
   const [program, args] = flags === undefined ? [process.execPath, []] : ['unshare', [...flags, process.execPath]];
-  const child = spawn(program, [...args, ...process.argv.slice(1)], {
+  const child = spawn(program, [...args, ...process.execArgv, ...process.argv.slice(1)], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     env: { ...process.env, [ISOLATED]: flags === undefined ? '0' : '1' },
     detached: true,

@@ -33,7 +33,11 @@ export function isInHub(): boolean {
 /** Returns a command that reruns this script in a private network namespace, leaving the host network untouched. */
 export function commandInHub(args: readonly string[]): { readonly file: string; readonly args: string[]; readonly env: NodeJS.ProcessEnv } {
   const [script = ''] = process.argv.slice(1);
-  return { file: 'unshare', args: ['--net', process.execPath, script, ...args], env: { ...process.env, [IN_HUB]: '1' } };
+  return {
+    file: 'unshare',
+    args: ['--net', process.execPath, ...process.execArgv, script, ...args],
+    env: { ...process.env, [IN_HUB]: '1' },
+  };
 }
 
 /**
