@@ -1,6 +1,9 @@
+import { SEMAPHORE_PERMITS, type LockKind } from './lock-environment';
+
 /** Represents one client's claim to hold the lock, from that client's point of view. */
 export interface Claim {
   readonly client: string;
+  readonly kind: LockKind;
   readonly znode: string;
   readonly token: number;
   /** Whether the client would use the protected resource at this moment. */
@@ -10,7 +13,7 @@ export interface Claim {
 const VIOLATIONS_MAX = 5;
 
 /**
- * Checks mutual exclusion (guarantee P12) for one exclusive lock. All clients run in one process, so their claims are compared at the same
+ * Checks mutual exclusion (guarantee P12) for one lock. All clients run in one process, so their claims are compared at the same
  * instant.
  *
  * If an operator deletes a client's lock node, that client and the next holder may both believe that they hold the lock. This is allowed
@@ -20,6 +23,8 @@ export class ExclusionMonitor {
   readonly violations: string[] = [];
   /** This controller is aborted when the first violation is recorded. */
   readonly violated = new AbortController();
+  /** The number of times that each client has acquired the lock. */
+  readonly acquisitions = new Map<string, number>();
   private readonly claims = new Set<Claim>();
   /**
    * For each lock node that an operator has started to delete, the time at which the deletion was acknowledged, or Infinity while the
@@ -36,10 +41,18 @@ export class ExclusionMonitor {
     private readonly noticeMs: number,
   ) {}
 
+  /** The clients that have acquired the lock and have not released it yet. */
+  get claimants(): string[] {
+    return [...this.claims].map(({ client }) => client);
+  }
+
   onClaim(claim: Claim): void {
     if (!claim.isClaimed()) return;
+    const isNew = !this.claims.has(claim);
+    if (isNew) this.acquisitions.set(claim.client, (this.acquisitions.get(claim.client) ?? 0) + 1);
     this.claims.add(claim);
-    if (!this.evictions.has(claim.znode) && claim.token < this.newestToken) {
+    const isStale = isNew ? claim.token <= this.newestToken : claim.token < this.newestToken;
+    if (claim.kind === 'exclusive' && !this.evictions.has(claim.znode) && isStale) {
       this.report(`fencing token ${claim.token} of ${claim.client} is not greater than the previous token ${this.newestToken}`);
     }
     this.newestToken = Math.max(this.newestToken, claim.token);
@@ -72,18 +85,20 @@ export class ExclusionMonitor {
     this.revocations.delete(user);
   }
 
-  /** Checks that the lock has at most one holder. Clients call this before each step of their work. */
+  /** Checks that the lock has no conflicting holders. Clients call this before each step of their work. */
   check(): void {
     const activeClaims = [...this.claims].filter((claim) => claim.isClaimed());
     const holders = activeClaims.filter(({ znode }) => !this.evictions.has(znode));
-    if (holders.length > 1) this.report(`${holders.map(({ client }) => client).join(' and ')} hold the lock at the same time`);
+    const permits = holders[0]?.kind === 'semaphore' ? SEMAPHORE_PERMITS : 1;
+    if (holders.length > permits && holders.some(({ kind }) => kind !== 'read'))
+      this.report(`${holders.map(({ client }) => client).join(' and ')} hold the lock at the same time`);
     for (const { client, znode } of activeClaims) {
       if (this.nowMs() - (this.evictions.get(znode) ?? Infinity) > this.noticeMs) this.report(`${client} still holds a deleted lock node`);
     }
   }
 
   report(violation: string): void {
-    this.violated.abort();
     if (this.violations.length < VIOLATIONS_MAX) this.violations.push(`at ${this.nowMs().toFixed(0)} ms: ${violation}`);
+    this.violated.abort();
   }
 }

@@ -1,9 +1,12 @@
 import type { HoldRequest, HoldResponse } from '@grove/recipes';
-import type { Recipes } from '@grove/typescript/recipes';
+import type { Hold, HoldOptions, Recipes } from '@grove/typescript/recipes';
 import type { AccessUser } from '@grove/access-policy';
 
 export const LOCK_PATH = '/locks/shared';
 export const LOCK_TIMEOUT_MS = 2_000;
+export const SEMAPHORE_PERMITS = 2;
+
+export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore';
 
 /** The cluster and clock, either simulated or real, that the lock workload runs against. */
 export interface LockEnvironment {
@@ -28,4 +31,16 @@ export function pick<T>(environment: LockEnvironment, items: readonly T[]): T {
   const item = items[Math.floor(environment.random() * items.length)];
   if (item === undefined) throw new RangeError('cannot pick from an empty array');
   return item;
+}
+
+/** Runs `work` under a lock of the TypeScript recipes. */
+export function withLock(
+  recipes: Recipes,
+  path: string,
+  kind: LockKind,
+  work: (hold: Hold) => Promise<void>,
+  options?: HoldOptions,
+): Promise<void> {
+  if (kind === 'semaphore') return recipes.semaphore(path, SEMAPHORE_PERMITS, work, options);
+  return recipes[({ exclusive: 'lock', read: 'readLock', write: 'writeLock' } as const)[kind]](path, work, options);
 }

@@ -3,7 +3,7 @@ import { HoldLostError, type Recipes } from '@grove/typescript/recipes';
 import { POLICY_PATH, encodePolicy, rightNames, type AccessPolicy } from '@grove/access-policy';
 import { ExclusionMonitor } from './exclusion-monitor';
 import { HoldClient } from './hold-client';
-import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, type LockEnvironment } from './lock-environment';
+import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, withLock, type LockEnvironment, type LockKind } from './lock-environment';
 
 /** Counts of the operations performed during a run. */
 export interface LockCounts {
@@ -26,20 +26,24 @@ export class LockWorkload {
   private isOperatorActive = true;
   private loops: Promise<void>[] = [];
 
-  constructor(private readonly environment: LockEnvironment) {
+  constructor(
+    private readonly environment: LockEnvironment,
+    /** Each attempt requests one of these kinds of lock. */
+    private readonly kinds: readonly LockKind[] = ['exclusive'],
+  ) {
     this.monitor = new ExclusionMonitor(() => environment.nowMs(), LOCK_TIMEOUT_MS);
   }
 
-  async start(): Promise<void> {
+  async start({ hasOperator = true } = {}): Promise<void> {
     const { environment, monitor, counts } = this;
     await createPolicy(environment.operator.client, this.policy());
     const always = (): boolean => !this.stopping.signal.aborted;
-    const operating = (): boolean => always() && this.isOperatorActive;
+    const operating = (): boolean => hasOperator && always() && this.isOperatorActive;
     this.loops = [
       ...environment.users.map(({ name }) => {
         const client = new HoldClient(environment, monitor, name);
         return this.repeat(always, 50, async () => {
-          if (await client.runOnce(() => !always())) counts.holdTurns += 1;
+          if (await client.runOnce(pick(environment, this.kinds), () => !always())) counts.holdTurns += 1;
         });
       }),
       ...environment.recipeClients.map((recipes, at) => this.repeat(always, 50, () => this.takeRecipeTurn(recipes, `recipes-${at}`))),
@@ -84,10 +88,13 @@ export class LockWorkload {
   private async takeRecipeTurn(recipes: Recipes, client: string): Promise<void> {
     const { environment, monitor } = this;
     const { signal } = this.stopping;
-    await recipes.lock(
+    const kind = pick(environment, this.kinds);
+    await withLock(
+      recipes,
       LOCK_PATH,
+      kind,
       async (hold) => {
-        const claim = { client, znode: hold.znode, token: hold.token, isClaimed: () => hold.isHeld };
+        const claim = { client, kind, znode: hold.znode, token: hold.token, isClaimed: () => hold.isHeld };
         this.counts.recipeTurns += 1;
         monitor.onClaim(claim);
         // Sometimes hold the lock for longer than the time within which a client must notice an eviction.

@@ -1,12 +1,11 @@
 import { CLUSTER_LABELS, CLUSTER_REQUIRED } from './cluster-counts';
+import type { RunLoop } from './environment/run-loop';
 import { faultSwitch } from './planted/fault-switch';
 import type { Finding, Scenario, ScenarioEntry, SeedOutcome, SeedReport, SeedTask } from './scenario';
 import type { Trace } from './trace';
 import { ViolationError, type Violation } from './violation';
 
 const LOCK_RUN_EVERY = 4;
-/** In the `validity-exceeded` fault, callers rely on a lock for this many times its validity period. */
-const PLANTED_VALIDITY_FACTOR = 4;
 
 /** Everything that `npm run simulate -- --scenario NAME` and the tests can run. DESIGN.md describes each scenario. */
 export const SCENARIOS = {
@@ -23,19 +22,9 @@ export const SCENARIOS = {
     load: loadTimeliness,
   },
   lock: {
-    description: 'Hold callers and recipe clients compete for a lock while an operator interferes',
-    required: ['holdTurns', 'recipeTurns', 'evictions', 'revocations', 'membershipChanges'],
+    description: 'every kind of lock through Hold and the TypeScript recipes, and the other recipes, while an operator interferes',
+    required: ['holdTurns', 'holdsLost', 'recipeTurns', 'recipeHoldsLost', 'renewed', 'evictions', 'revocations', 'membershipChanges'],
     load: loadLock,
-  },
-  hold: {
-    description: 'exclusive locks, read-write locks and semaphores of RecipeService.Hold',
-    required: [],
-    load: loadHold,
-  },
-  recipes: {
-    description: 'the TypeScript recipes while replicas and clients fail',
-    required: ['lost', 'renewed'],
-    load: loadRecipes,
   },
   import: {
     description: 'an import from ZooKeeper',
@@ -87,7 +76,7 @@ async function loadCluster(): Promise<Scenario> {
       const names = [...(Object.keys(CLUSTER_LABELS) as (keyof typeof CLUSTER_LABELS)[]), 'simulatedMs'] as const;
       const stats = Object.fromEntries(names.map((name) => [name, result[name]]));
       const hasLockRun = seed % LOCK_RUN_EVERY === 0 && planted === null && !isTraced && result.violation === null;
-      const violations = hasLockRun ? (await completeLockRun(new LockRun(seed))).violations : findingsOf(result.violation);
+      const violations = hasLockRun ? (await completeLockRun(new LockRun(seed, null, false))).violations : findingsOf(result.violation);
       return { violations, stats, trace: result.trace };
     },
   };
@@ -111,41 +100,24 @@ async function loadTimeliness(): Promise<Scenario> {
 async function loadLock(): Promise<Scenario> {
   const { plantRenewalFault } = await import('../locks/plant-renewal-fault.ts');
   const { LockRun } = await import('./scenarios/lock-run.ts');
-  const faults = ['deleted-lock-renewed'];
-  const switchTo = faultSwitch(faults, plantRenewalFault);
+  const switchTo = faultSwitch(['deleted-lock-renewed'], plantRenewalFault);
   return {
-    faults,
+    faults: ['deleted-lock-renewed', 'validity-exceeded', 'session-never-suspended'],
     run: ({ seed, planted, isTraced }) => {
       switchTo(planted);
-      return completeLockRun(new LockRun(seed, isTraced));
+      return completeLockRun(new LockRun(seed, planted, isTraced));
     },
-  };
-}
-
-async function loadHold(): Promise<Scenario> {
-  const { HoldRun } = await import('./scenarios/hold-run.ts');
-  return {
-    faults: ['validity-exceeded'],
-    run: ({ seed, planted, isTraced }) => complete(new HoldRun(seed, planted === null ? 1 : PLANTED_VALIDITY_FACTOR, isTraced)),
-  };
-}
-
-async function loadRecipes(): Promise<Scenario> {
-  const { RecipesRun } = await import('./scenarios/recipes-run.ts');
-  return {
-    faults: ['session-never-suspended'],
-    run: ({ seed, planted, isTraced }) => complete(new RecipesRun(seed, planted !== null, isTraced)),
   };
 }
 
 async function loadImport(): Promise<Scenario> {
   const { ImportRun } = await import('./scenarios/import-run.ts');
-  return { faults: [], run: ({ seed, isTraced }) => complete(new ImportRun(seed, isTraced)) };
+  return { faults: [], run: ({ seed, isTraced }) => completeInLoop(new ImportRun(seed, isTraced)) };
 }
 
 async function loadRecovery(): Promise<Scenario> {
   const { RecoveryRun } = await import('./scenarios/recovery-run.ts');
-  return { faults: [], run: ({ seed, isTraced }) => complete(new RecoveryRun(seed, isTraced)) };
+  return { faults: [], run: ({ seed, isTraced }) => completeInLoop(new RecoveryRun(seed, isTraced)) };
 }
 
 async function loadSubtree(): Promise<Scenario> {
@@ -165,12 +137,9 @@ async function loadHistory(): Promise<Scenario> {
   const switchTo = faultSwitch(PLANTED_HISTORY_FAULTS, plantHistoryFault);
   return {
     faults: PLANTED_HISTORY_FAULTS,
-    run: async ({ seed, planted, isTraced }) => {
+    run: ({ seed, planted, isTraced }) => {
       switchTo(planted);
-      const run = new HistoryRun(seed, isTraced);
-      const report = await complete(run);
-      const violations = report.violations.map((each) => ({ ...each, message: `at ${Math.round(run.nowMs)} ms: ${each.message}` }));
-      return { ...report, violations };
+      return completeInLoop(new HistoryRun(seed, isTraced));
     },
   };
 }
@@ -187,8 +156,8 @@ async function loadBackup(): Promise<Scenario> {
       const run = new BackupRun(seed, isTraced);
       await run.run().finally(remove);
       // A run continues after a violation. A planted fault counts as found only by the invariant that it is meant to test.
-      const violations = run.violations.filter(({ invariant }) => fault === undefined || invariant === fault.violates);
-      return { violations: violations.slice(0, 1), stats: run.stats, trace: run.trace.lines };
+      const first = run.loop.violations.find(({ invariant }) => fault === undefined || invariant === fault.violates);
+      return { violations: findingsOf(first ?? null), stats: run.stats, trace: run.loop.trace.lines };
     },
   };
 }
@@ -208,9 +177,20 @@ async function complete(run: Run<object>): Promise<SeedReport> {
   }
 }
 
+/** A run in simulated time. */
+interface LoopRun {
+  readonly loop: RunLoop;
+  readonly check?: () => void;
+  run(): Promise<object>;
+}
+
+function completeInLoop(run: LoopRun): Promise<SeedReport> {
+  return complete({ trace: run.loop.trace, run: () => run.loop.run(run.run(), run.check) });
+}
+
 /** Names the lock workload in every violation, because the cluster scenario runs it too. */
-async function completeLockRun(run: Run<object>): Promise<SeedReport> {
-  const report = await complete(run);
+async function completeLockRun(run: LoopRun): Promise<SeedReport> {
+  const report = await completeInLoop(run);
   return { ...report, violations: report.violations.map((each) => ({ ...each, message: `lock workload: ${each.message}` })) };
 }
 

@@ -58,7 +58,7 @@ describe('the simulation', () => {
   it.each([
     ['--seeds many', '--seeds must be an integer'],
     ['--scenario locks', '--scenario must be one of cluster, '],
-    ['--scenario hold --plant vote-forgotten', '--plant must be one of validity-exceeded'],
+    ['--scenario lock --plant vote-forgotten', '--plant must be one of deleted-lock-renewed'],
   ])('rejects %s with exit code 2', (args, message) => {
     const { status, stderr } = spawnSync(process.execPath, [...MAIN, ...args.split(' ')], { encoding: 'utf8' });
     expect(status).toBe(2);

@@ -1,7 +1,7 @@
 import type { EngineOptions, EngineStatus } from '@grove/engine';
 import { ClusterStatus } from './cluster-status';
 import { DurableLog, type LogListener } from './environment/durable-log';
-import { engineOptionsOf } from './environment/engine-options';
+import { engineOptionsOf, memberOf } from './environment/engine-options';
 import { EventQueue, Phase } from './environment/event-queue';
 import type { FaultContext } from './faults/fault-context';
 import { LivenessPeriod } from './liveness-period';
@@ -201,11 +201,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         if (this.replicas[from - 1]?.status?.role === 'leader') this.sessionExpiry.onDisturbed(to, untilMs);
       },
     });
-    const members = Array.from({ length: plan.replicas }, (_, at) => ({
-      id: at + 1,
-      peerAddress: `r${at + 1}:7420`,
-      clientAddress: `r${at + 1}:7410`,
-    }));
+    const members = Array.from({ length: plan.replicas }, (_, at) => memberOf(at + 1));
     const allReplicas: SimulatedReplica[] = [];
     const replicaOf = (id: number, random: SeededRandom, options: EngineOptions): SimulatedReplica => {
       const log = new DurableLog(id, this);
@@ -247,7 +243,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const separateRandom = new SeededRandom(plan.seed, 4);
     const latecomers = Array.from({ length: plan.latecomers }, (_, at) => {
       const id = plan.replicas + at + 1;
-      const known = [...members, { id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` }];
+      const known = [...members, memberOf(id)];
       return replicaOf(id, separateRandom, { ...engineOptionsOf(plan, id, known), joinsOnly: separateRandom.chance(0.5) });
     });
     this.membershipRequests = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) =>

@@ -29,6 +29,8 @@ export class CoordinationWorkload {
   private uncertainCounts = 0;
   private readonly items = new Set<string>();
   private readonly done = new Set<string>();
+  /** Processed items whose completion has an unknown outcome, because the session ended. */
+  private readonly uncertainItems = new Set<string>();
   private readonly inProgress = new Map<string, Map<string, TakenItem>>();
   private nextItem = 0;
   /** Whether the barrier is known to be set, with no removal in progress. */
@@ -80,7 +82,7 @@ export class CoordinationWorkload {
       );
     }
     while ((await recipes.queue('/queue').size()) > 0) await this.take('p1', recipes);
-    const left = [...this.items].filter((item) => !this.done.has(item));
+    const left = [...this.items].filter((item) => !this.done.has(item) && !this.uncertainItems.has(item));
     if (left.length > 0) this.deps.fail(`queue items ${left.join(', ')} were never processed`);
     for (const [name, { instances }] of this.known) {
       const found = instances.map(({ text }) => text).sort();
@@ -110,16 +112,23 @@ export class CoordinationWorkload {
   }
 
   private async take(process: string, recipes: Recipes): Promise<void> {
-    const text = await recipes.queue('/queue').take(async (item) => {
-      const workers = this.inProgress.get(item.text) ?? new Map<string, TakenItem>();
-      this.inProgress.set(item.text, workers.set(process, item));
-      await this.deps.pause(process, 50);
-      workers.delete(process);
-      if (workers.size === 0) this.inProgress.delete(item.text);
-      return item.text;
-    });
-    if (this.done.has(text)) this.deps.fail(`item ${text} was delivered again after it was completed`);
-    this.done.add(text);
+    let completing: string | undefined;
+    try {
+      const text = await recipes.queue('/queue').take(async (item) => {
+        const workers = this.inProgress.get(item.text) ?? new Map<string, TakenItem>();
+        this.inProgress.set(item.text, workers.set(process, item));
+        await this.deps.pause(process, 50);
+        workers.delete(process);
+        if (workers.size === 0) this.inProgress.delete(item.text);
+        if (!item.signal.aborted) completing = item.text;
+        return item.text;
+      });
+      if (this.done.has(text)) this.deps.fail(`item ${text} was delivered again after it was completed`);
+      this.done.add(text);
+    } catch (error) {
+      if (completing !== undefined) this.uncertainItems.add(completing);
+      throw error;
+    }
   }
 
   private async close(process: string, recipes: Recipes): Promise<void> {

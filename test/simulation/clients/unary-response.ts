@@ -1,6 +1,6 @@
 import { SessionResponseBuilder, decodeResult, operationTypeOf, visitSessionResponse, type OperationResult } from '@grove/wire';
 
-interface UnaryResponse {
+export interface UnaryResponse {
   readonly zxid: number;
   readonly code: number;
   readonly message: string;

@@ -17,6 +17,8 @@ const SMALL_BOUNDS = {
   identityRateMax: 200,
 };
 
+export const memberOf = (id: number) => ({ id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` });
+
 /** Builds a replica's engine options from the seed's plan. */
 export function engineOptionsOf(plan: SimulationPlan, id: number, members: EngineOptions['initialMembers']): EngineOptions {
   return {

@@ -32,6 +32,15 @@ export interface DurableObserver {
   onWiped(): void;
 }
 
+/** A no-op observer, for disks whose logs the invariants must ignore. */
+export const UNOBSERVED: DurableObserver = {
+  onDurablePut: () => {},
+  onDurableDelete: () => {},
+  onDurableBatch: () => {},
+  onDurableJournal: () => {},
+  onWiped: () => {},
+};
+
 interface Change {
   readonly key: string;
   readonly value: Uint8Array | null;

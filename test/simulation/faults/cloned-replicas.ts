@@ -3,10 +3,9 @@ import { Phase, type EventQueue } from '../environment/event-queue';
 import type { SimulationPlan } from '../plan';
 import { engineFactory } from '../planted/planted-faults';
 import type { SeededRandom } from '@grove/test-kit';
-import { SimulatedDisk } from '../environment/simulated-disk';
+import { SimulatedDisk, UNOBSERVED } from '../environment/simulated-disk';
 import type { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
-import { UNOBSERVED } from './strays';
 import type { Trace } from '../trace';
 import type { Report } from '../violation';
 

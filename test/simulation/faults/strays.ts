@@ -4,7 +4,7 @@ import { Phase, type EventQueue } from '../environment/event-queue';
 import type { SimulationPlan } from '../plan';
 import { engineFactory } from '../planted/planted-faults';
 import type { SeededRandom } from '@grove/test-kit';
-import { SimulatedDisk, type DurableObserver } from '../environment/simulated-disk';
+import { SimulatedDisk, UNOBSERVED } from '../environment/simulated-disk';
 import type { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
 import type { Trace } from '../trace';
@@ -16,14 +16,6 @@ import type { Report } from '../violation';
  */
 const MAX_CONCURRENT_STRAYS = 2;
 const FIRST_PORT = 9_000;
-/** A no-op observer, for disks whose logs the invariants must ignore. */
-export const UNOBSERVED: DurableObserver = {
-  onDurablePut: () => {},
-  onDurableDelete: () => {},
-  onDurableBatch: () => {},
-  onDurableJournal: () => {},
-  onWiped: () => {},
-};
 
 /**
  * Starts stray processes: replicas started by mistake on another machine, with an existing replica's ID and an empty data directory. Some

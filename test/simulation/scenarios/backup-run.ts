@@ -1,19 +1,16 @@
 import { ApplyLoop } from '@grove/engine/internal/log/apply-loop';
 import type { Block } from '@grove/raft';
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, encodeOperation, encodeUtf8, lineageOf, type Operation } from '@grove/wire';
-import { decodeAnswer } from '../clients/unary-response';
+import { ErrorCode, encodeUtf8, lineageOf, type Operation } from '@grove/wire';
 import { readBlockHeader } from '../environment/durable-log';
-import type { ReplicaListener, SimulatedReplica } from '../environment/simulated-replica';
-import { withTrace } from '../environment/traced-listener';
+import { RunLoop } from '../environment/run-loop';
+import type { ReplicaProcess } from '../environment/simulated-replica';
 import { Purges } from '../faults/purges';
 import { stepClock } from '../faults/wrong-clock';
 import { planOf, type SimulationPlan } from '../plan';
 import { defaultTimeouts } from '../settings';
-import { Trace } from '../trace';
-import { BackupChecks, type BackupAnswer, type BackupInvariant, type BackupReport } from './backup-checks';
+import { BackupChecks, type BackupAnswer, type BackupReport } from './backup-checks';
 import { BackedUpCluster } from './backup-cluster';
-import { AsyncLoop } from './backup-loop';
 import { ReferenceTimeline } from './backup-reference';
 import { startShipper, type ShipperPlan } from './backup-shipper';
 import { LATE_MS_MAX, SimulatedBucket } from './backup-storage';
@@ -23,7 +20,6 @@ const WRITE_EVERY_MS = 150;
 const READ_EVERY_MS = 1_500;
 const FAULT_EVERY_MS = 1_200;
 const PURGE_EVERY_MS = 4_000;
-const SETTLED_MS_MAX = 30_000;
 const QUEUES = 4;
 /** Stands in for more sequential names than a run can create, and than a recovery skips by default. */
 const SEQUENCE_JUMP = 20_000_000;
@@ -39,17 +35,11 @@ interface BackupPlan extends ShipperPlan {
   readonly recoveries: number;
 }
 
-export interface BackupViolation {
-  readonly invariant: BackupInvariant;
-  readonly message: string;
-}
-
 /** Runs a cluster with its continuous backup under faults, destroys it, and recovers it, repeatedly. See "The backup scenario" in DESIGN.md. */
-export class BackupRun implements ReplicaListener {
-  readonly violations: BackupViolation[] = [];
-  readonly trace: Trace;
+export class BackupRun {
+  readonly loop: RunLoop;
+  private readonly report: BackupReport;
   private readonly counts = { writes: 0, recoveries: 0, purges: 0 };
-  private readonly loop = new AsyncLoop();
   private readonly random: SeededRandom;
   private readonly plan: BackupPlan;
   private readonly clusterPlan: SimulationPlan;
@@ -68,7 +58,8 @@ export class BackupRun implements ReplicaListener {
   private values = 0;
 
   constructor(seed: number, isTraced = false) {
-    this.trace = new Trace(isTraced, () => this.loop.nowMs);
+    this.loop = new RunLoop(isTraced, { pollMs: 100, continuesAfterViolation: true });
+    this.report = this.loop.report;
     const random = (this.random = new SeededRandom(seed, 31));
     const isHealthy = random.chance(0.4);
     this.plan = {
@@ -86,6 +77,7 @@ export class BackupRun implements ReplicaListener {
       // Heartbeats are most of the cost of a run.
       timeouts: { ...defaultTimeouts(200), electionTimeoutMsMin: 500, electionTimeoutMsMax: 700 },
       smallBounds: false,
+      clocks: [],
       preferredLeaders: [],
       snapshotEveryEntries: isHealthy ? 1_000_000 : random.pick([15, 60, 1_000_000]),
     };
@@ -121,18 +113,13 @@ export class BackupRun implements ReplicaListener {
     }
   }
 
-  private readonly report: BackupReport = (invariant, message) => {
-    this.violations.push({ invariant, message: `at ${Math.round(this.loop.nowMs)} ms: ${message}` });
-    this.trace.add('VIOLATED', `${invariant}: ${message}`);
-  };
-
   private async script(): Promise<void> {
     const { loop, random, plan } = this;
     let cluster = this.newCluster();
     for (;;) {
       const isFirst = this.counts.recoveries === 0;
       await this.live(cluster, isFirst);
-      cluster.destroy();
+      cluster.stop(() => true);
       if (this.counts.recoveries === plan.recoveries) return;
       await loop.pause(LATE_MS_MAX + random.between(0, 60_000));
       cluster = await this.recover();
@@ -142,7 +129,7 @@ export class BackupRun implements ReplicaListener {
   private newCluster(): BackedUpCluster {
     // A single replica costs a fraction of three.
     const replicas = this.random.chance(0.4) ? 3 : 1;
-    return new BackedUpCluster(this.loop, this.random.fork(), { ...this.clusterPlan, replicas }, withTrace(this, this.trace));
+    return new BackedUpCluster(this.loop, this.random.fork(), { ...this.clusterPlan, replicas }, (process) => this.startShipper(process));
   }
 
   /** Runs a cluster under load and faults. It then either returns at once, in the middle of the faults, or after a quiet period. */
@@ -151,27 +138,25 @@ export class BackupRun implements ReplicaListener {
     // A recovered cluster may be lost before it has stored anything.
     if (!isFirst && !plan.isHealthy && random.chance(0.25)) bucket.downUntilMs = Infinity;
     cluster.start();
-    await this.until('the cluster has an ID', () => (timeline.name = cluster.timelineName) !== '');
+    await this.loop.until('the cluster has an ID', () => (timeline.name = cluster.timelineName) !== '');
     if (isFirst || plan.isHealthy) await this.untilBackedUp();
 
     const untilMs = loop.nowMs + random.between(2_500, 6_000);
-    const repeat = async (everyMs: number, action: () => unknown): Promise<void> => {
-      for (await loop.pause(random.exponential(everyMs)); loop.nowMs < untilMs; await loop.pause(random.exponential(everyMs)))
-        await action();
-    };
+    const repeat = (everyMs: number, action: () => unknown): Promise<void> =>
+      loop.repeat(random, everyMs, () => loop.nowMs < untilMs, action);
     const purges = new Purges(
       loop.queue,
       random.fork(),
       cluster.replicas,
       new Map(),
       (_, message) => this.report('purge', message),
-      this.trace,
+      loop.trace,
     );
     if (plan.hasPurges) purges.start(PURGE_EVERY_MS, untilMs);
     if (plan.hasWrongClock) {
       const victim = cluster.leader ?? random.pick(cluster.replicas);
       if (random.chance(0.5)) victim.clockErrorMs = random.between(-DAY_MS, DAY_MS);
-      stepClock(victim, loop.queue, random.fork(), untilMs, this.trace);
+      stepClock(victim, loop.queue, random.fork(), untilMs, loop.trace);
     }
     if (!plan.isHealthy) {
       bucket.faultChance = random.pick([0, 0.01, 0.05]);
@@ -188,7 +173,7 @@ export class BackupRun implements ReplicaListener {
     for (const replica of cluster.replicas) replica.clockErrorMs = 0;
     if (random.chance(0.3)) {
       await this.checkQuietPeriod(cluster);
-      await this.until('all purges are complete', () => purges.areComplete);
+      await this.loop.until('all purges are complete', () => purges.areComplete);
     }
     purges.checkAll();
     this.counts.purges += purges.confirmed;
@@ -199,7 +184,7 @@ export class BackupRun implements ReplicaListener {
     const { loop, plan, checks, timeline } = this;
     await loop.pause(LATE_MS_MAX);
     const result = { isOverwritten: false };
-    await this.until('a write succeeds', () => {
+    await this.loop.until('a write succeeds', () => {
       if (!result.isOverwritten)
         this.send(cluster, { type: 'put', path: '/value', data: encodeUtf8('public') }, () => (result.isOverwritten = true));
       return result.isOverwritten;
@@ -239,7 +224,7 @@ export class BackupRun implements ReplicaListener {
       answer = await checks.read(source, checks.randomMoment(source));
     }
     const { tree, header } = answer.state;
-    this.trace.add('operator', `recovers zxid ${header.zxid} of ${source.name}`);
+    this.loop.trace.add('operator', `recovers zxid ${header.zxid} of ${source.name}`);
     const cluster = this.newCluster();
     const replica = random.pick(cluster.replicas);
     if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);
@@ -247,7 +232,7 @@ export class BackupRun implements ReplicaListener {
     const { reader, catalog } = answer;
     const moment = { type: 'zxid', zxid: header.zxid } as const;
     const otherStates = this.plan.hasBusyQueues ? await reader.otherStates(catalog, moment, { onProgress: () => {} }, () => {}) : [];
-    const begun = await cluster.recover(replica, { tree, lineage, term: 0, otherStates, ...(await reader.highWaterMarks(catalog)) });
+    const begun = await cluster.beginRecovered(replica, { tree, lineage, term: 0, otherStates, ...(await reader.highWaterMarks(catalog)) });
     replica.clockErrorMs = 0;
     this.timeline = new ReferenceTimeline({ ...begun, source, sourceZxid: header.zxid, sequenceFloor: tree.sequenceFloor });
     this.timelines.push(this.timeline);
@@ -290,52 +275,29 @@ export class BackupRun implements ReplicaListener {
     });
   }
 
-  private send({ replicas }: BackedUpCluster, operation: Operation, onSuccess: (path: string, zxid: number) => void): void {
+  private send(cluster: BackedUpCluster, operation: Operation, onSuccess: (path: string, zxid: number) => void): void {
     const { loop, timeline } = this;
-    const { process } = this.random.pick(replicas);
     const sentMs = loop.nowMs;
-    const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-    loop.after(0, process, () =>
-      process?.engine?.call(call, (bytes) => {
-        const { code, zxid, result } = decodeAnswer(bytes);
-        if (code !== ErrorCode.OK) return;
-        timeline.writes.push({ zxid, sentMs, acknowledgedMs: loop.nowMs });
-        this.counts.writes += 1;
-        onSuccess(result?.type === 'create' ? result.path : '', zxid);
-      }),
-    );
+    cluster.call(this.random.pick(cluster.replicas), operation, ({ code, zxid, result }) => {
+      if (code !== ErrorCode.OK) return;
+      timeline.writes.push({ zxid, sentMs, acknowledgedMs: loop.nowMs });
+      this.counts.writes += 1;
+      onSuccess(result?.type === 'create' ? result.path : '', zxid);
+    });
   }
 
   private async untilBackedUp(): Promise<void> {
     const { nowMs } = this.loop;
-    await this.until('the backup is complete', () => this.timeline.completeMs >= nowMs);
+    await this.loop.until('the backup is complete', () => this.timeline.completeMs >= nowMs);
   }
 
-  private async until(description: string, isSo: () => boolean): Promise<void> {
-    for (const untilMs = this.loop.nowMs + SETTLED_MS_MAX; !isSo(); await this.loop.pause(100))
-      if (this.loop.nowMs >= untilMs) throw new Error(`timed out waiting until ${description}`);
-  }
-
-  onStarted({ process }: SimulatedReplica): void {
+  private startShipper(process: ReplicaProcess): void {
     const { timeline } = this;
-    if (process === null) return;
     startShipper(process, this.loop, this.bucket, this.plan, {
       onComplete: (sinceMs) => (timeline.completeMs = Math.max(timeline.completeMs, sinceMs)),
       onGap: () => this.plan.isHealthy && this.report('gap', 'the log was compacted before a healthy backup had stored it'),
       // Nothing deletes objects or forks the cluster.
       onFailure: (message) => /are missing from|has not made/.test(message) && this.report('verification', `false alarm: ${message}`),
     });
-  }
-
-  onEnded(): void {}
-  onStatus(): void {}
-  onLog(): void {}
-
-  onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
-    this.report('error', `replica ${replica.id} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
-  }
-
-  onThrown(_replica: SimulatedReplica, error: unknown): void {
-    this.report('error', String((error as Error).stack));
   }
 }

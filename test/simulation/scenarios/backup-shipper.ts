@@ -3,8 +3,8 @@ import { StorageError } from '@grove/backup/internal/continuous/storage/object-s
 import { FeedSource } from '@grove/replica/internal/backup/feed-source';
 import { LogRetainer, RETAINER_POLL_MS } from '@grove/replica/internal/backup/log-retainer';
 import type { EventOwner } from '../environment/event-queue';
+import type { RunLoop } from '../environment/run-loop';
 import type { ReplicaProcess } from '../environment/simulated-replica';
-import type { AsyncLoop } from './backup-loop';
 import { invertBits, type SimulatedBucket } from './backup-storage';
 
 export interface ShipperPlan {
@@ -24,7 +24,7 @@ export interface ShipperListener {
 /** Starts the real shipper as the child of a replica's process. It exits with that process, but keeps running while that is paused. */
 export function startShipper(
   process: ReplicaProcess,
-  loop: AsyncLoop,
+  loop: RunLoop,
   bucket: SimulatedBucket,
   { intervalMs, retentionMs, isEncrypted }: ShipperPlan,
   listener: ShipperListener,

@@ -1,7 +1,7 @@
 import { MissingObjectError, StorageError, type ObjectStorage } from '@grove/backup/internal/continuous/storage/object-storage';
 import type { SeededRandom } from '@grove/test-kit';
 import type { EventOwner } from '../environment/event-queue';
-import type { AsyncLoop } from './backup-loop';
+import type { RunLoop } from '../environment/run-loop';
 
 /** The longest delay of a request or a response. */
 export const LATE_MS_MAX = 3_000;
@@ -17,7 +17,7 @@ export class SimulatedBucket {
   private readonly headWrittenMs = new Map<string, number>();
 
   constructor(
-    private readonly loop: AsyncLoop,
+    private readonly loop: RunLoop,
     private readonly random: SeededRandom,
     private readonly plan: { readonly latencyMs: number; readonly pageNames: number },
     private readonly onThrottled: (key: string) => void,

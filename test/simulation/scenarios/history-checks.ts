@@ -6,6 +6,7 @@ import { compareQueries } from '@grove/history/testing/reference-queries';
 import type { SeededRandom } from '@grove/test-kit';
 import { EventType } from '@grove/tree';
 import { decodeWatchResponse, ErrorCode, END_OF_ZXID, type Moment } from '@grove/wire';
+import type { RunLoop } from '../environment/run-loop';
 import { WALL_START_MS } from '../environment/simulated-replica';
 import { ViolationError } from '../violation';
 import type { HistoryReplica } from './history-replica';
@@ -18,9 +19,7 @@ export const secretOf = (path: string): string => `password of ${path.slice(SECR
 export interface CheckedRun {
   readonly random: SeededRandom;
   readonly timeline: Timeline;
-  readonly nowMs: number;
-  advance(forMs: number): Promise<void>;
-  until(description: string, isSo: () => boolean): Promise<void>;
+  readonly loop: RunLoop;
   /** Returns the oldest zxid that retention must have kept. */
   oldestRequiredZxid(): number;
 }
@@ -32,19 +31,19 @@ export class HistoryChecks {
   constructor(private readonly run: CheckedRun) {}
 
   async check(replica: HistoryReplica): Promise<void> {
-    const { random, timeline } = this.run;
+    const { loop, random, timeline } = this.run;
     const { store } = replica;
     const status = replica.replica.status;
     if (store === null || status?.ready !== true) return;
     this.checkPurged(replica, store.purgedZxid);
     const nowZxid = status.appliedIndex;
-    const nowMs = WALL_START_MS + Math.floor(this.run.nowMs);
+    const nowMs = WALL_START_MS + Math.floor(loop.nowMs);
     const { continuousFrom } = replica;
     let isFlushed = false;
     void store.flush(nowZxid).then(() => (isFlushed = true));
-    await this.run.until('the history is flushed', () => isFlushed);
+    await loop.until('the history is flushed', () => isFlushed);
     const port = replica.files.port(async (operation) => {
-      if (random.chance(0.05)) await this.run.advance(random.exponential(20));
+      if (random.chance(0.05)) await loop.pause(random.exponential(20));
       return operation();
     });
     const changes = await openChangeSource(port);

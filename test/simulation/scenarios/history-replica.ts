@@ -1,29 +1,17 @@
-import { Engine, type EngineOptions, type EnginePorts, type HistoryStore } from '@grove/engine';
+import type { HistoryStore } from '@grove/engine';
 import { HistoryRecorder } from '@grove/engine/internal/history/history-recorder';
 import { FileHistoryStore } from '@grove/history';
 import type { Block } from '@grove/raft';
-import type { SeededRandom } from '@grove/test-kit';
 import { logOf } from '../environment/engine-internals';
-import { Phase, type EventOwner, type EventQueue } from '../environment/event-queue';
-import { SimulatedDisk } from '../environment/simulated-disk';
-import type { SimulatedNetwork } from '../environment/simulated-network';
-import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
-import { withTrace } from '../environment/traced-listener';
-import { UNOBSERVED } from '../faults/strays';
-import type { SimulationPlan } from '../plan';
-import type { Trace } from '../trace';
+import type { EventOwner } from '../environment/event-queue';
+import type { SimulatedCluster } from '../environment/simulated-cluster';
+import type { SimulatedReplica } from '../environment/simulated-replica';
 import { SimulatedHistoryDisk, type Schedule } from './history-disk';
 import { SimulatedSegments } from './history-segments';
 
 /** What the replicas of one run share. */
-export interface HistoryWorld extends ReplicaListener {
-  readonly queue: EventQueue;
-  readonly trace: Trace;
-  readonly random: SeededRandom;
-  readonly network: SimulatedNetwork;
-  readonly plan: SimulationPlan;
+export interface HistoryWorld extends SimulatedCluster {
   readonly limits: { readonly retentionMs: number; readonly maxBytes: number };
-  options(id: number): EngineOptions;
   onBlockApplied(block: Block): void;
 }
 
@@ -66,12 +54,12 @@ export class HistoryReplica {
   ) {
     this.files = new SimulatedHistoryDisk(world.random.fork());
     this.segments = new SimulatedSegments(() => (this.logStart = logOf(this.replica)?.logStart.index ?? this.logStart));
-    this.replica = this.withEmptyStores();
+    this.replica = this.world.createReplica(this.id);
   }
 
   /** Replaces the log and the snapshots, but not the history, as a recovery does. */
   replaceStores(): void {
-    this.replica = this.withEmptyStores();
+    this.replica = this.world.createReplica(this.id);
     this.allowGap();
   }
 
@@ -104,7 +92,7 @@ export class HistoryReplica {
 
   /** Makes the history's file operations fail or hang for a while. */
   beginOutage(kind: 'failing' | 'hung', durationMs: number): void {
-    this.outage = { kind, untilMs: this.world.queue.nowMs + durationMs };
+    this.outage = { kind, untilMs: this.world.loop.nowMs + durationMs };
     this.allowGap();
   }
 
@@ -116,7 +104,7 @@ export class HistoryReplica {
   /** If the replica is recording again after a gap, requires a continuous history from its current state on. */
   requireContinuity(): void {
     const { store, gaps, world } = this;
-    if (this.continuousFrom !== null || store?.inactiveReason !== '' || world.queue.nowMs < this.outage.untilMs) return;
+    if (this.continuousFrom !== null || store?.inactiveReason !== '' || world.loop.nowMs < this.outage.untilMs) return;
     const zxid = this.replica.status?.appliedIndex ?? null;
     // The first base is queued, and a crash may still lose it.
     void store.settled().then(() => {
@@ -130,32 +118,12 @@ export class HistoryReplica {
   }
 
   private scheduleOf(process: EventOwner): Schedule {
-    const { queue, random } = this.world;
+    const { loop, random } = this.world;
     return async (operation) => {
-      const hungMs = this.outage.kind === 'hung' ? Math.max(0, this.outage.untilMs - queue.nowMs) : 0;
-      await new Promise<void>((resolve) => queue.after(hungMs + random.exponential(1), process, Phase.io, resolve));
-      if (this.outage.kind === 'failing' && queue.nowMs < this.outage.untilMs) throw new Error('EIO: simulated outage');
+      const hungMs = this.outage.kind === 'hung' ? Math.max(0, this.outage.untilMs - loop.nowMs) : 0;
+      await loop.pause(hungMs + random.exponential(1), process);
+      if (this.outage.kind === 'failing' && loop.nowMs < this.outage.untilMs) throw new Error('EIO: simulated outage');
       return operation();
     };
-  }
-
-  private withEmptyStores(): SimulatedReplica {
-    const { id, world } = this;
-    const { queue, random, network, plan } = world;
-    const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
-    const clock = { rate: 1, wallOffsetMs: random.between(-50, 50) };
-    const makeEngine = (options: EngineOptions, ports: EnginePorts): Engine =>
-      new Engine(options, { ...ports, ...(this.store !== null && { history: this.store }) });
-    return new SimulatedReplica(
-      id,
-      disk,
-      queue,
-      network,
-      random.fork(),
-      clock,
-      () => world.options(id),
-      makeEngine,
-      withTrace(world, world.trace),
-    );
   }
 }

@@ -1,26 +1,25 @@
-import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
+import { defaultEngineOptions, type EngineApi, type EngineOptions, type EnginePorts, type PeerChannel } from '@grove/engine';
+import { ApplyLoop } from '@grove/engine/internal/log/apply-loop';
 import type { Block } from '@grove/raft';
 import { SeededRandom } from '@grove/test-kit';
 import { internalsOf } from '../environment/engine-internals';
-import { EventQueue, Phase } from '../environment/event-queue';
-import { SimulatedNetwork } from '../environment/simulated-network';
-import type { SimulatedReplica } from '../environment/simulated-replica';
-import { planOf, type SimulationPlan } from '../plan';
-import { Trace } from '../trace';
+import { RunLoop } from '../environment/run-loop';
+import { SimulatedCluster } from '../environment/simulated-cluster';
+import { planOf } from '../plan';
 import { ViolationError } from '../violation';
 import { HistoryChecks, type CheckedRun } from './history-checks';
-import { recoverFrom } from './history-recovery';
 import { HistoryReplica, type HistoryWorld } from './history-replica';
 import { Timeline } from './history-timeline';
 import { HistoryWriters } from './history-writers';
 
-const IDS = [1, 2, 3] as const;
 const FAULTS_PER_RUN = 4;
 /** A history that fails repeatedly waits up to a minute before it tries again. */
 const SETTLED_MS_MAX = 90_000;
 const UNLIMITED = { retentionMs: 86_400_000, maxBytes: 2 ** 30 };
 /** The time by which a replica's polls and file operations may shift an expiry. */
 const RETENTION_SLACK_MS = 600;
+
+const { commitTo } = ApplyLoop.prototype;
 
 const FAULTS = [
   'crash',
@@ -38,50 +37,29 @@ const FAULTS = [
 type Fault = (typeof FAULTS)[number];
 export type HistoryRunCounts = Record<Fault | keyof HistoryChecks['counts'], number>;
 
-/** Resolves after all promise continuations that are due. */
-const continuations = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
-
 /**
  * Runs three replicas that record their history with the real store, under competing writers and overlapping faults, and queries random
  * replicas throughout. Rejects if an invariant is violated.
  */
-export class HistoryRun implements HistoryWorld, CheckedRun {
-  readonly queue = new EventQueue();
+export class HistoryRun extends SimulatedCluster implements HistoryWorld, CheckedRun {
   readonly timeline = new Timeline();
-  readonly trace: Trace;
-  readonly random: SeededRandom;
-  readonly network: SimulatedNetwork;
-  readonly plan: SimulationPlan;
-  readonly limits: HistoryWorld['limits'];
-  private readonly replicas: HistoryReplica[];
-  private readonly writers: HistoryWriters;
+  readonly limits = { ...UNLIMITED, ...this.random.pick([{}, {}, { retentionMs: 1_500 }, { maxBytes: 25_000 }]) };
+  private readonly logLimits = {
+    snapshotEveryEntries: 10 + this.random.below(40),
+    logKeepEntries: this.random.pick([5, 100]),
+    historyMaxBytes: this.random.pick([2_500, 1 << 20]),
+  };
+  private readonly recorders = this.ids.map((id) => new HistoryReplica(id, this));
+  private readonly writers = new HistoryWriters(this, this.random.fork());
   private readonly checks = new HistoryChecks(this);
-  private readonly logLimits: Pick<EngineOptions, 'snapshotEveryEntries' | 'logKeepEntries' | 'historyMaxBytes'>;
   private pendingRepairs = 0;
-  private failure: Error | null = null;
 
-  constructor(seed: number, isTraced = false) {
-    this.trace = new Trace(isTraced, () => this.queue.nowMs);
-    const random = new SeededRandom(seed, 17);
-    this.random = random;
-    this.plan = planOf(seed);
-    this.limits = { ...UNLIMITED, ...random.pick([{}, {}, { retentionMs: 1_500 }, { maxBytes: 25_000 }]) };
-    this.logLimits = {
-      snapshotEveryEntries: 10 + random.below(40),
-      logKeepEntries: random.pick([5, 100]),
-      historyMaxBytes: random.pick([2_500, 1 << 20]),
-    };
-    this.network = new SimulatedNetwork(this.queue, random.fork(), this.plan.network, {
-      onSend: (_from, to, channel) => {
-        if (channel === 'snapshot') for (const each of this.replicas) each.wasSentSnapshot ||= each.id === to;
-      },
-    });
-    this.replicas = IDS.map((id) => new HistoryReplica(id, this));
-    this.writers = new HistoryWriters(this.queue, random.fork(), () => random.pick(this.replicas).replica);
-  }
-
-  get nowMs(): number {
-    return this.queue.nowMs;
+  constructor(seed: number, isTraced: boolean) {
+    // The history store runs in the engine's process, so its promises are continued after every event.
+    const loop = new RunLoop(isTraced, { waitMsMax: SETTLED_MS_MAX, settleEveryMs: 0 });
+    super(loop, new SeededRandom(seed, 17), { ...planOf(seed), replicas: 3, clocks: [] });
+    // An earlier run may have ended during `recoverInPlace`.
+    ApplyLoop.prototype.commitTo = commitTo;
   }
 
   async run(): Promise<Partial<HistoryRunCounts>> {
@@ -89,16 +67,16 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
     await this.startAll();
     this.writers.start();
     for (let count = 0; count < FAULTS_PER_RUN; count += 1) {
-      for (const replica of this.replicas) replica.requireContinuity();
-      await this.advance(this.random.between(20, 500));
-      for (const replica of this.replicas) replica.requireContinuity();
+      for (const replica of this.recorders) replica.requireContinuity();
+      await this.loop.pause(this.random.between(20, 500));
+      for (const replica of this.recorders) replica.requireContinuity();
       const fault = this.random.pick(FAULTS);
       faults[fault] = (faults[fault] ?? 0) + 1;
-      const victim = this.random.pick(this.replicas);
-      this.trace.add('world', `fault ${fault}, victim r${victim.id}`);
+      const victim = this.random.pick(this.recorders);
+      this.loop.trace.add('world', `fault ${fault}, victim r${victim.id}`);
       await this.inject(fault, victim);
-      await this.advance(this.random.between(20, 500));
-      await this.checks.check(this.random.chance(0.5) ? (this.replicas[victim.id - 1] ?? victim) : this.random.pick(this.replicas));
+      await this.loop.pause(this.random.between(20, 500));
+      await this.checks.check(this.random.chance(0.5) ? (this.recorders[victim.id - 1] ?? victim) : this.random.pick(this.recorders));
     }
     await this.finish();
     return { ...faults, ...this.checks.counts };
@@ -106,27 +84,23 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
 
   /** Most faults heal in the background, so that they overlap with the next ones. */
   private async inject(fault: Fault, victim: HistoryReplica): Promise<void> {
-    const { random, replicas } = this;
+    const { random, recorders } = this;
     switch (fault) {
       case 'crash':
       case 'crashAll':
-        for (const replica of fault === 'crash' ? [victim] : replicas) {
+        for (const replica of fault === 'crash' ? [victim] : recorders) {
           replica.crash(random.chance(0.7));
-          this.later(random.exponential(fault === 'crash' ? 500 : 50), () => this.replicas[replica.id - 1]?.start());
+          const downMs = random.exponential(fault === 'crash' ? 500 : 50);
+          this.trackRepair(this.loop.pause(downMs).then(() => this.recorders[replica.id - 1]?.start()));
         }
         return;
-      case 'isolateLeader': {
-        const { id } = replicas.find(({ replica }) => replica.status?.role === 'leader') ?? victim;
-        const links = IDS.flatMap((other) => (other === id ? [] : [[id, other] as const, [other, id] as const]));
-        for (const [from, to] of links) this.network.block(from, to);
-        this.later(random.between(400, 1_200), () => links.forEach(([from, to]) => this.network.unblock(from, to)));
-        return;
-      }
+      case 'isolateLeader':
+        return this.trackRepair(this.impair(this.leader ?? victim.replica, 'isolate', random.between(400, 1_200)));
       case 'logHangs':
         // The replica applies and records what its log loses in the power loss.
-        victim.replica.disk.hangsUntilMs = this.queue.nowMs + 2_000;
+        victim.replica.disk.hangsUntilMs = this.loop.nowMs + 2_000;
         if (random.chance(0.5)) return;
-        await this.advance(random.between(100, 2_000));
+        await this.loop.pause(random.between(100, 2_000));
         return this.inject('crash', victim);
       case 'outage':
         return victim.beginOutage(random.pick(['failing', 'failing', 'hung'] as const), random.between(100, 1_500));
@@ -135,7 +109,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
       case 'replaceDisk':
         await this.startAll();
         victim.crash(true);
-        replicas[victim.id - 1] = new HistoryReplica(victim.id, this);
+        recorders[victim.id - 1] = new HistoryReplica(victim.id, this);
         return this.startAll();
       case 'recover':
         return this.recover(victim);
@@ -146,32 +120,50 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   private async recover(survivor: HistoryReplica): Promise<void> {
     await this.startAll();
     // Wait for pending restarts, so that none starts a lost replica.
-    await this.until('all faults have healed', () => this.pendingRepairs === 0);
+    await this.loop.until('all faults have healed', () => this.pendingRepairs === 0);
     survivor.crash(this.random.chance(0.5));
-    await this.advance(this.random.between(0, 800));
-    for (const replica of this.replicas) replica.crash(true);
-    await this.advance(5_000);
+    await this.loop.pause(this.random.between(0, 800));
+    for (const replica of this.recorders) replica.crash(true);
+    await this.loop.pause(5_000);
     this.writers.isPaused = true;
-    await recoverFrom(survivor, this);
-    for (const id of IDS) if (id !== survivor.id) this.replicas[id - 1] = new HistoryReplica(id, this);
+    await this.recoverInPlace(survivor);
+    for (const id of this.ids) if (id !== survivor.id) this.recorders[id - 1] = new HistoryReplica(id, this);
     await this.startAll();
     await this.checks.check(survivor);
     this.writers.isPaused = false;
   }
 
+  /** Recovers a new cluster from the data directory of a stopped replica, and continues the timeline from its state. */
+  private async recoverInPlace(survivor: HistoryReplica): Promise<void> {
+    // A recovery also applies the uncommitted end of the log, which no replica has reported.
+    const tail: Block[] = [];
+    ApplyLoop.prototype.commitTo = function (index): void {
+      this.observer = { beforeEntry: () => undefined, onBlockApplied: (block) => void tail.push(block) };
+      commitTo.call(this, index);
+    };
+    const rescued = await this.readDataDir(survivor.replica).finally(() => (ApplyLoop.prototype.commitTo = commitTo));
+    const { tree } = rescued;
+    this.timeline.rewind(tree.appliedZxid, tail);
+
+    survivor.replaceStores();
+    const { firstZxid, wallMs } = await this.beginRecovered(survivor.replica, rescued);
+    const config = Buffer.from(tree.currentValue('/zookeeper/config')?.data ?? []).toString('latin1');
+    this.timeline.recover({ zxid: firstZxid, timeMs: wallMs, config, sequenceFloor: tree.sequenceFloor });
+  }
+
   /** After the faults, every replica must record again, answer correctly, and delete what has expired. */
   private async finish(): Promise<void> {
-    const { replicas, limits } = this;
+    const { recorders, limits } = this;
     this.writers.isPaused = true;
     await this.startAll();
-    await this.until('all replicas are recording and have completed their purges', () =>
-      replicas.every(({ store, replica }) => store?.inactiveReason === '' && store.purgedZxid === internalsOf(replica)?.tree.purgeZxid),
+    await this.loop.until('all replicas are recording and have completed their purges', () =>
+      recorders.every(({ store, replica }) => store?.inactiveReason === '' && store.purgedZxid === internalsOf(replica)?.tree.purgeZxid),
     );
-    for (const replica of replicas) await this.checks.check(replica);
+    for (const replica of recorders) await this.checks.check(replica);
     if (limits.retentionMs === UNLIMITED.retentionMs) return;
-    const zxid = Math.min(...replicas.map(({ replica }) => replica.status?.appliedIndex ?? 0));
-    await this.advance(1.25 * limits.retentionMs + 2 * RETENTION_SLACK_MS);
-    for (const { id, store } of replicas) {
+    const zxid = Math.min(...recorders.map(({ replica }) => replica.status?.appliedIndex ?? 0));
+    await this.loop.pause(1.25 * limits.retentionMs + 2 * RETENTION_SLACK_MS);
+    for (const { id, store } of recorders) {
       const oldest = store?.ranges[0]?.first.zxid ?? zxid;
       if (oldest < zxid)
         throw new ViolationError('retention', `replica ${id} still has zxid ${oldest}, although everything before ${zxid} has expired`);
@@ -179,57 +171,36 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   }
 
   private async startAll(): Promise<void> {
-    for (const replica of this.replicas) replica.start();
-    await this.until('three voters are ready', () =>
-      this.replicas.every(({ replica }) => {
+    for (const replica of this.recorders) replica.start();
+    await this.loop.until('three voters are ready', () =>
+      this.recorders.every(({ replica }) => {
         const { status } = replica;
-        const incarnations = this.replicas.map((each) => each.replica.process?.incarnation);
+        const incarnations = this.recorders.map((each) => each.replica.process?.incarnation);
         return (
           status?.ready === true &&
-          status.config.members.filter(({ voter, incarnation }) => voter && incarnations.includes(incarnation)).length === IDS.length
+          status.config.members.filter(({ voter, incarnation }) => voter && incarnations.includes(incarnation)).length === this.ids.length
         );
       }),
     );
   }
 
-  private later(delayMs: number, repair: () => void): void {
+  private trackRepair(repair: Promise<void>): void {
     this.pendingRepairs += 1;
-    this.queue.after(delayMs, null, Phase.io, () => {
-      this.pendingRepairs -= 1;
-      repair();
-    });
+    void repair.then(() => (this.pendingRepairs -= 1));
   }
 
   oldestRequiredZxid(): number {
     const { retentionMs, maxBytes } = this.limits;
-    return maxBytes < UNLIMITED.maxBytes ? Infinity : this.timeline.appliedAt(this.nowMs - retentionMs + RETENTION_SLACK_MS);
+    return maxBytes < UNLIMITED.maxBytes ? Infinity : this.timeline.appliedAt(this.loop.nowMs - retentionMs + RETENTION_SLACK_MS);
   }
 
-  async advance(forMs: number): Promise<void> {
-    const untilMs = this.nowMs + forMs;
-    do {
-      await continuations();
-      if (this.failure !== null) throw this.failure;
-    } while (this.queue.step(untilMs));
-    this.queue.nowMs = untilMs;
-  }
-
-  async until(description: string, isSo: () => boolean): Promise<void> {
-    const untilMs = this.nowMs + SETTLED_MS_MAX;
-    while (!isSo()) {
-      if (this.nowMs >= untilMs) throw new ViolationError('liveness', `timed out waiting until ${description}`);
-      await this.advance(20);
-    }
-  }
-
-  options(id: number): EngineOptions {
-    const initialMembers = IDS.map((each) => ({ id: each, peerAddress: `r${each}:7420`, clientAddress: `r${each}:7410` }));
+  protected options(id: number): EngineOptions {
     return {
       ...defaultEngineOptions,
       form: true,
       ...this.logLimits,
       replica: id,
-      initialMembers,
+      initialMembers: this.members,
       heartbeatIntervalMs: 100,
       sessionTimeoutMsMin: 1_000,
       reapIntervalMs: 1_500,
@@ -237,19 +208,15 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   }
 
   onBlockApplied(block: Block): void {
-    this.timeline.add(block, this.nowMs);
+    this.timeline.add(block, this.loop.nowMs);
   }
 
-  onStarted(): void {}
-  onEnded(): void {}
-  onStatus(): void {}
-  onLog(): void {}
-
-  onFatal({ id }: SimulatedReplica, reason: string, error: Error | null): void {
-    this.failure ??= new ViolationError('fatal', `replica ${id} exited: ${reason} ${error?.stack ?? ''}`);
+  protected override createEngine(options: EngineOptions, ports: EnginePorts): EngineApi {
+    const history = this.recorders[options.replica - 1]?.store ?? null;
+    return super.createEngine(options, { ...ports, ...(history !== null && { history }) });
   }
 
-  onThrown({ id }: SimulatedReplica, error: unknown): void {
-    this.failure ??= new ViolationError('exception', `replica ${id} threw ${error instanceof Error ? (error.stack ?? '') : String(error)}`);
+  protected override onSend(_from: number, to: number, channel: PeerChannel): void {
+    if (channel === 'snapshot') for (const each of this.recorders) each.wasSentSnapshot ||= each.id === to;
   }
 }

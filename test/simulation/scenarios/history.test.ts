@@ -4,15 +4,15 @@ import { PLANTED_HISTORY_FAULTS } from './history-faults';
 const SEEDS = 8;
 /** For each planted fault, the invariant that it violates, and a seed that finds it. If that seed no longer does, the next ones are tried. */
 const FOUND_BY: Readonly<Record<string, readonly [RegExp, number]>> = {
-  'history-not-synced': [/availability/, 17],
-  'names-not-synced': [/purge|abandoned|availability/, 4],
+  'history-not-synced': [/availability/, 34],
+  'names-not-synced': [/purge|abandoned|availability/, 27],
   'acls-not-recorded': [/reference/, 1],
-  'purge-keeps-files': [/purge|abandoned|retention/, 3],
-  'nothing-expires': [/retention/, 2],
-  'expires-early': [/availability/, 1],
-  'time-in-last-gap': [/time/, 2],
-  'recovery-keeps-time': [/abandoned/, 1],
-  'recovery-keeps-history': [/abandoned/, 1],
+  'purge-keeps-files': [/purge|abandoned|retention/, 2],
+  'nothing-expires': [/retention/, 1],
+  'expires-early': [/availability/, 6],
+  'time-in-last-gap': [/time/, 4],
+  'recovery-keeps-time': [/abandoned/, 2],
+  'recovery-keeps-history': [/abandoned/, 2],
 };
 
 test('under faults, every answer about the past equals the reference tree or is refused, and purged data is gone', async () => {

@@ -1,16 +1,14 @@
-import type { EngineStatus } from '@grove/engine';
+import type { EngineOptions, EngineStatus, PeerChannel } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
 import { EntryKind, ErrorCode, visitBlockBody, type ImportBatch } from '@grove/wire';
 import { DurableLog, bodyOfBlock, type DurableBlock, type LogListener } from '../environment/durable-log';
 import { durableCopyOf, internalsOf } from '../environment/engine-internals';
 import { engineOptionsOf } from '../environment/engine-options';
-import { EventQueue, Phase } from '../environment/event-queue';
 import { JournalOverlay } from '../environment/journal-overlay';
 import { PeerMessages } from '../environment/peer-messages';
-import { SimulatedDisk } from '../environment/simulated-disk';
-import { SimulatedNetwork } from '../environment/simulated-network';
-import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
-import { withTrace } from '../environment/traced-listener';
+import { RunLoop } from '../environment/run-loop';
+import { SESSIONLESS, SimulatedCluster } from '../environment/simulated-cluster';
+import type { SimulatedReplica } from '../environment/simulated-replica';
 import { AnswerAfterCommit } from '../invariants/answer-after-commit';
 import { CommitRule } from '../invariants/commit-rule';
 import { CommittedLog } from '../invariants/committed-log';
@@ -21,16 +19,13 @@ import { ImportedState } from '../invariants/imported-state';
 import { LeaderCompleteness } from '../invariants/leader-completeness';
 import { LogMatching } from '../invariants/log-matching';
 import { StateDigests } from '../invariants/state-digests';
-import { planOf, type SimulationPlan } from '../plan';
-import { engineFactory } from '../planted/planted-faults';
-import { Trace } from '../trace';
-import { ViolationError } from '../violation';
+import { planOf } from '../plan';
 import { ImportSource, ZXIDS_PER_EPOCH } from './import-source';
 
 const BATCHES = 40;
 const ATTEMPT_MS = 700;
 const SETTLED_MS_MAX = 60_000;
-const CALL = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: { identities: [SUPERUSER] } };
+const CALL = { ...SESSIONLESS, caller: { identities: [SUPERUSER] } };
 const RETRIED_CODES: readonly number[] = [ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT, ErrorCode.OUTCOMEUNKNOWN];
 
 export interface ImportRunStats {
@@ -48,14 +43,9 @@ export interface ImportRunStats {
  * Simulates a migration from ZooKeeper. Batches are imported while replicas crash, pause and are partitioned, and the leader is often hit
  * just as it skips indexes. The faults continue through a return to ZooKeeper, and until the imported sessions have expired. Throws if an invariant is violated.
  */
-export class ImportRun implements ReplicaListener, LogListener {
-  readonly trace: Trace;
-  private readonly queue = new EventQueue();
-  private readonly random: SeededRandom;
-  private readonly plan: SimulationPlan;
-  private readonly network: SimulatedNetwork;
-  private readonly source: ImportSource;
-  private readonly replicas: SimulatedReplica[];
+export class ImportRun extends SimulatedCluster implements LogListener {
+  private readonly source = new ImportSource(this.random.fork());
+  private readonly messages = new PeerMessages({ onVoteGranted: () => {}, onSnapshotInstalled: () => this.snapshotInstalls++ });
   private readonly logs = new Map<number, DurableLog>();
   private readonly durableSkips = new Set<number>();
   /** The checksum of the last skip block that a leader sent. */
@@ -66,11 +56,8 @@ export class ImportRun implements ReplicaListener, LogListener {
   private runId = 1;
   private retries = 0;
   private snapshotInstalls = 0;
-  private violation: ViolationError | null = null;
 
-  private readonly report = (invariant: string, message: string): void => {
-    this.violation ??= new ViolationError(invariant, `at ${Math.round(this.queue.nowMs)} ms: ${message}`);
-  };
+  private readonly report = this.loop.report;
   private readonly committed = new CommittedLog(this.report, (block) => this.onCommitted(block));
   private readonly elections = new ElectionSafety(this.report);
   private readonly logMatching = new LogMatching(this.report);
@@ -79,41 +66,37 @@ export class ImportRun implements ReplicaListener, LogListener {
   private readonly digests = new StateDigests(this.report);
   private readonly answers = new AnswerAfterCommit(this.report, this.logs, () => Math.floor(this.plan.replicas / 2) + 1);
   private readonly frozen = new FrozenSessions(this.report);
-  private readonly imported: ImportedState;
+  private readonly imported = new ImportedState(this.report, this.source);
 
-  constructor(seed: number, isTraced = false) {
-    this.trace = new Trace(isTraced, () => this.queue.nowMs);
-    this.random = new SeededRandom(seed, 12);
-    const snapshotEveryEntries = this.random.pick([5, 20, 1_000_000]);
-    this.plan = { ...planOf(seed), smallBounds: false, snapshotEveryEntries, logKeepEntries: this.random.below(10) };
-    const messages = new PeerMessages({ onVoteGranted: () => {}, onSnapshotInstalled: () => this.snapshotInstalls++ });
-    this.network = new SimulatedNetwork(this.queue, this.random.fork(), this.plan.network, {
-      onSend: (from, to, channel, bytes) => {
-        messages.onSend(from, to, channel, bytes);
-        if (channel === 'append') this.isolateIfSkipping(from);
-      },
-    });
-    this.source = new ImportSource(this.random.fork());
-    this.imported = new ImportedState(this.report, this.source);
-    this.replicas = Array.from({ length: this.plan.replicas }, (_, at) => this.createReplica(at + 1));
+  constructor(seed: number, isTraced: boolean) {
+    const random = new SeededRandom(seed, 12);
+    const log = { snapshotEveryEntries: random.pick([5, 20, 1_000_000]), logKeepEntries: random.below(10) };
+    super(new RunLoop(isTraced, { waitMsMax: SETTLED_MS_MAX, pollMs: 10 }), random, { ...planOf(seed), smallBounds: false, ...log });
+    for (const id of this.ids) {
+      const durable = new DurableLog(id, this);
+      this.logs.set(id, durable);
+      this.createReplica(id, new JournalOverlay(durable));
+    }
   }
 
-  run(): ImportRunStats {
-    for (const replica of this.replicas) replica.start();
-    this.await('the cluster is ready', () => this.replicas.every(({ status }) => status?.ready === true && status.featureLevel >= 5));
-    this.scheduleFault();
+  async run(): Promise<ImportRunStats> {
+    const { loop, random, replicas } = this;
+    this.start();
+    await loop.until('the cluster is ready', () => replicas.every(({ status }) => status?.ready === true && status.featureLevel >= 5));
+    const disturb = (): void => this.disturb((random.chance(0.5) ? this.leader : undefined) ?? random.pick(replicas));
+    void loop.repeat(random, this.plan.faultEveryMs, () => this.isDisturbing, disturb);
     for (let sequence = 1; sequence <= BATCHES; sequence += 1) {
-      this.advance(this.random.exponential(150));
+      await this.loop.pause(this.random.exponential(150));
       const changes = this.source.advance();
       this.isFinishing = sequence === BATCHES;
-      this.send({ runId: 1, sequence, sourceZxid: this.source.zxid, changes, finish: this.isFinishing });
+      await this.send({ runId: 1, sequence, sourceZxid: this.source.zxid, changes, finish: this.isFinishing });
     }
-    this.advance(this.random.between(0, 5_000));
-    if (this.random.chance(0.7)) this.freezeAndResume();
+    await this.loop.pause(this.random.between(0, 5_000));
+    if (this.random.chance(0.7)) await this.freezeAndResume();
     this.isDisturbing = false;
-    this.await('the imported sessions have expired on every replica', () => this.isSettled());
+    await this.loop.until('the imported sessions have expired on every replica', () => this.isSettled());
     this.replaceDataDirectory();
-    this.await('the replica without data is a voter again', () => this.isSettled());
+    await this.loop.until('the replica without data is a voter again', () => this.isSettled());
     const skips = this.committed.blocks.filter(({ type }) => type === 'skip').length;
     const { retries, snapshotInstalls, durableSkips, elections, source } = this;
     return {
@@ -128,43 +111,40 @@ export class ImportRun implements ReplicaListener, LogListener {
   }
 
   /** Begins a return to ZooKeeper. Then cancels it, or completes it and switches to Grove again. */
-  private freezeAndResume(): void {
+  private async freezeAndResume(): Promise<void> {
     this.runId += 1;
     const batch = { runId: this.runId, sourceZxid: 0, changes: [], finish: false };
-    this.send({ ...batch, sequence: 1, exportStep: 'claim' });
-    this.send({ ...batch, sequence: 2, exportStep: 'freeze' });
-    this.advance(this.random.between(0, 10_000));
+    await this.send({ ...batch, sequence: 1, exportStep: 'claim' });
+    await this.send({ ...batch, sequence: 2, exportStep: 'freeze' });
+    await this.loop.pause(this.random.between(0, 10_000));
     const isCancelled = this.random.chance(0.5);
-    this.send({ ...batch, sequence: 3, exportStep: isCancelled ? 'cancel' : 'handOver' });
-    if (!isCancelled) this.send({ ...batch, sequence: 4, finish: true });
-    this.advance(this.random.between(0, 5_000));
+    await this.send({ ...batch, sequence: 3, exportStep: isCancelled ? 'cancel' : 'handOver' });
+    if (!isCancelled) await this.send({ ...batch, sequence: 4, finish: true });
+    await this.loop.pause(this.random.between(0, 5_000));
   }
 
   /** Sends a batch to random replicas until one confirms it. Abandoned attempts may still be applied later. */
-  private send(batch: ImportBatch): void {
-    this.trace.add('importer', `sends batch ${batch.sequence} of run ${batch.runId}`);
+  private async send(batch: ImportBatch): Promise<void> {
+    this.loop.trace.add('importer', `sends batch ${batch.sequence} of run ${batch.runId}`);
     let isConfirmed = false;
     const attempt = (): void => {
       if (isConfirmed) return;
       const replica = this.random.pick(this.replicas);
-      const { process } = replica;
-      if (process !== null) {
-        this.queue.after(0, process, Phase.io, () => {
-          process.engine?.importState(CALL, batch, (result) => {
-            if (result.ok) this.onConfirmed(replica, batch, result.value.zxid);
-            else if (batch.runId === this.runId && !RETRIED_CODES.includes(result.code))
-              this.report('import', `batch ${batch.sequence} failed: ${result.message}`);
-            isConfirmed ||= result.ok;
-          });
+      this.withEngine(replica, (engine) => {
+        engine.importState(CALL, batch, (result) => {
+          if (result.ok) this.onConfirmed(replica, batch, result.value.zxid);
+          else if (batch.runId === this.runId && !RETRIED_CODES.includes(result.code))
+            this.report('import', `batch ${batch.sequence} failed: ${result.message}`);
+          isConfirmed ||= result.ok;
         });
-      }
-      this.queue.after(ATTEMPT_MS, null, Phase.io, () => {
+      });
+      this.loop.after(ATTEMPT_MS, null, () => {
         if (!isConfirmed) this.retries += 1;
         attempt();
       });
     };
     attempt();
-    this.await(`batch ${batch.sequence} is confirmed`, () => isConfirmed);
+    await this.loop.until(`batch ${batch.sequence} is confirmed`, () => isConfirmed);
   }
 
   private onConfirmed(replica: SimulatedReplica, { sequence, sourceZxid }: ImportBatch, zxid: number): void {
@@ -184,15 +164,6 @@ export class ImportRun implements ReplicaListener, LogListener {
     });
   }
 
-  private scheduleFault(): void {
-    this.queue.after(this.random.exponential(this.plan.faultEveryMs), null, Phase.io, () => {
-      if (!this.isDisturbing) return;
-      const leader = this.replicas.find(({ status }) => status?.role === 'leader');
-      this.disturb(leader !== undefined && this.random.chance(0.5) ? leader : this.random.pick(this.replicas));
-      this.scheduleFault();
-    });
-  }
-
   private disturb(replica: SimulatedReplica): void {
     const { random } = this;
     const kind = random.below(5);
@@ -203,10 +174,9 @@ export class ImportRun implements ReplicaListener, LogListener {
   }
 
   /** Sometimes isolates a leader as it sends a new skip block, so that the block reaches only its own disk. */
-  private isolateIfSkipping(id: number): void {
-    const replica = this.replicas[id - 1];
-    const raft = replica === undefined ? undefined : internalsOf(replica)?.raft;
-    if (replica === undefined || raft?.role !== 'leader' || raft.lastIndex % ZXIDS_PER_EPOCH !== 0) return;
+  private isolateIfSkipping(replica: SimulatedReplica): void {
+    const raft = internalsOf(replica)?.raft;
+    if (raft?.role !== 'leader' || raft.lastIndex % ZXIDS_PER_EPOCH !== 0) return;
     const { chain } = raft.lastPosition;
     if (chain !== this.lastSkipSent && this.isDisturbing && this.random.chance(0.3)) this.isolate(replica);
     this.lastSkipSent = chain;
@@ -215,7 +185,7 @@ export class ImportRun implements ReplicaListener, LogListener {
   private isolate(replica: SimulatedReplica): void {
     const others = this.replicas.filter((other) => other !== replica).map(({ id }) => id);
     for (const id of others) this.network.swallow(replica.id, id);
-    this.queue.after(this.random.between(300, 2_500), null, Phase.io, () => {
+    this.loop.after(this.random.between(300, 2_500), null, () => {
       for (const id of others) this.network.endSwallow(replica.id, id);
     });
   }
@@ -237,51 +207,29 @@ export class ImportRun implements ReplicaListener, LogListener {
     );
   }
 
-  private createReplica(id: number): SimulatedReplica {
-    const { plan, queue, random, network } = this;
-    const log = new DurableLog(id, this);
-    this.logs.set(id, log);
-    const disk = new SimulatedDisk(queue, random.fork(), plan.disk, new JournalOverlay(log));
-    const members = plan.clocks.map((_, at) => ({ id: at + 1, peerAddress: `r${at + 1}:7420`, clientAddress: `r${at + 1}:7410` }));
-    const options = engineOptionsOf(plan, id, members);
-    const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
-    return new SimulatedReplica(
-      id,
-      disk,
-      queue,
-      network,
-      random.fork(),
-      clock,
-      () => options,
-      engineFactory(null),
-      withTrace(this, this.trace),
-    );
+  protected options(id: number): EngineOptions {
+    return engineOptionsOf(this.plan, id, this.members);
   }
 
-  private advance(forMs: number): void {
-    const untilMs = this.queue.nowMs + forMs;
-    while (this.violation === null && this.queue.step(untilMs));
-    if (this.violation !== null) throw this.violation;
-    this.queue.nowMs = untilMs;
+  protected override onSend(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void {
+    this.messages.onSend(from, to, channel, bytes);
+    if (channel === 'append') this.isolateIfSkipping(this.replica(from));
   }
 
-  private await(description: string, isSo: () => boolean): void {
-    for (const untilMs = this.queue.nowMs + SETTLED_MS_MAX; !isSo(); this.advance(10)) {
-      if (this.queue.nowMs < untilMs) continue;
-      this.report('liveness', `timed out waiting until ${description}; ${JSON.stringify(this.replicas.map(({ status }) => status))}`);
-    }
+  override onStarted(replica: SimulatedReplica): void {
+    super.onStarted(replica);
+    this.committed.forget(replica.id);
+    this.commitRule.forget(replica.id);
   }
 
-  onStarted({ id }: SimulatedReplica): void {
-    this.committed.forget(id);
-    this.commitRule.forget(id);
+  override onEnded(replica: SimulatedReplica, reason: string): void {
+    super.onEnded(replica, reason);
+    this.loop.after(this.random.between(10, 2_000), null, () => replica.start());
   }
 
-  onEnded(replica: SimulatedReplica): void {
-    this.queue.after(this.random.between(10, 2_000), null, Phase.io, () => replica.start());
-  }
-
-  onStatus(replica: SimulatedReplica, { role, term, commitIndex, appliedIndex, digestZxid, digest }: EngineStatus): void {
+  override onStatus(replica: SimulatedReplica, status: EngineStatus): void {
+    super.onStatus(replica, status);
+    const { role, term, commitIndex, appliedIndex, digestZxid, digest } = status;
     const { id } = replica;
     const log = this.logs.get(id);
     const tree = internalsOf(replica)?.tree;
@@ -291,8 +239,8 @@ export class ImportRun implements ReplicaListener, LogListener {
     this.commitRule.onState(id, role, term, commitIndex, log);
     if (role === 'leader' && this.elections.onLeader(id, term)) this.completeness.onElected(id, term, log);
     if (digestZxid > 0) this.digests.onApplied(id, digestZxid, digest);
-    this.imported.onState(id, tree, this.queue.nowMs);
-    this.frozen.onState(id, tree, this.queue.nowMs);
+    this.imported.onState(id, tree, this.loop.nowMs);
+    this.frozen.onState(id, tree, this.loop.nowMs);
   }
 
   onDurableLogChanged(id: number, log: DurableLog, added: readonly DurableBlock[]): void {
@@ -300,23 +248,14 @@ export class ImportRun implements ReplicaListener, LogListener {
     for (const { type, chain } of added) {
       if (type !== 'skip' || this.durableSkips.has(chain)) continue;
       this.durableSkips.add(chain);
-      const replica = this.replicas[id - 1];
-      if (replica !== undefined && this.isDisturbing && this.random.chance(0.5))
-        this.queue.after(0, null, Phase.io, () => this.disturb(replica));
+      if (this.isDisturbing && this.random.chance(0.5)) this.loop.after(0, null, () => this.disturb(this.replica(id)));
     }
   }
 
   onTruncated(): void {}
 
-  onLog({ id }: SimulatedReplica, level: string, message: string, fields: string): void {
-    if (level === 'error') this.report('errors', `replica ${id}: ${message} ${fields}`);
-  }
-
-  onFatal({ id }: SimulatedReplica, reason: string, error: Error | null): void {
-    this.report('fatal', `replica ${id}: ${reason} ${error?.stack ?? ''}`);
-  }
-
-  onThrown({ id }: SimulatedReplica, error: unknown): void {
-    this.report('exception', `replica ${id}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+  override onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void {
+    super.onLog(replica, level, message, fields);
+    if (level === 'error') this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
   }
 }

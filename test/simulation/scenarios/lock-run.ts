@@ -1,91 +1,139 @@
-import type { EngineApi, Verifier } from '@grove/engine';
-import { ROOT, address, requestChange } from '@grove/engine/testing/member-commands';
-import { TestCluster, type TestReplica } from '@grove/engine/testing/test-cluster';
 import { GroveError } from '@grove/typescript';
-import { ErrorCode, type MembershipChange } from '@grove/wire';
+import type { EngineApi } from '@grove/engine';
 import type { HoldRequest, HoldResponse } from '@grove/recipes';
-import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environment';
+import { ErrorCode } from '@grove/wire';
+import { LOCK_PATH, LOCK_TIMEOUT_MS, type LockEnvironment, type LockKind } from '../../locks/lock-environment';
 import { LockWorkload, type LockCounts } from '../../locks/lock-workload';
-import { LockFaults } from './lock-faults';
-import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
-import { Trace } from '../trace';
-import { ViolationError } from '../violation';
+import { RecipesWorkload } from '../clients/recipes-workload';
+import { RunLoop } from '../environment/run-loop';
+import type { SimulatedProcess } from '../environment/simulated-process';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import { LockCluster } from './lock-cluster';
 
-const REPLICAS = 3;
-const FAULTS_MS = 10_000;
-const USERS = ['ann', 'bob', 'cy'];
+const FAULTS_MS = 20_000;
+const FAULT_FREE_MS = 8_000;
+const USERS = ['ann', 'bob', 'cy', 'dee'];
+const KINDS: readonly (readonly LockKind[])[] = [['exclusive'], ['exclusive'], ['read', 'write'], ['semaphore']];
 const CALL_TIMEOUT_MS = 1_800;
 const STEP_TIMEOUT_MS = 60_000;
 const PASSWORD_HASH = `$scrypt$ln=10,r=8,p=1$${'A'.repeat(22)}$${'A'.repeat(43)}`;
-
-const verifier: Verifier = {
-  takesTokens: false,
-  password: (_password, hash, _address, done) =>
-    done(hash === null ? { type: 'refused', reason: 'no such user' } : { type: 'valid', verified: null }),
-  token: (_token, _address, done) => done({ type: 'refused', reason: 'no issuer' }),
-};
+/** In the `validity-exceeded` fault, callers rely on a lock for this many times its validity period. */
+const PLANTED_VALIDITY_FACTOR = 4;
 
 const omitBytes = (_key: string, value: unknown): unknown => (value instanceof Uint8Array ? undefined : value);
 
-export interface LockRunStats extends LockCounts {
+export interface LockRunStats extends LockCounts, Partial<RecipesWorkload['counts']> {
+  readonly kinds: string;
   readonly membershipChanges: number;
+  /** Number of lock nodes that a caller of Hold lost rather than released. */
+  readonly holdsLost: number;
+  /** Number of sessions that the recipes had to replace. */
+  readonly renewed: number;
 }
 
-/** Runs the lock workload in virtual time while replicas are killed, paused, partitioned, removed and added, often at once. */
+/** Runs the lock workload and, in every fourth seed, all recipes under faults. See "The lock scenario" in DESIGN.md. */
 export class LockRun {
-  readonly trace: Trace;
-  private readonly cluster: TestCluster;
-  private readonly host: ProcessHost;
-  /** The simulated process that runs the operator and the workload's timers. */
-  private readonly main: SimulatedProcess;
-  private readonly recipeProcesses: readonly SimulatedProcess[];
-  /** The process of each user that calls Hold. */
-  private readonly holdProcesses: ReadonlyMap<string, SimulatedProcess>;
-  private readonly faults: LockFaults;
-  private membershipChanges = 0;
+  readonly loop: RunLoop;
+  private readonly cluster: LockCluster;
+  /** The process of each user that calls Hold, and the speed of its clock. */
+  private readonly callers: ReadonlyMap<string, { readonly process: SimulatedProcess; readonly clockRate: number }>;
+  private readonly recipes: RecipesWorkload | null;
+  /** The chance that a response of Hold is lost during the faults. Requests are duplicated twice as often. */
+  private readonly lossChance: number;
+  private holdsLost = 0;
 
-  constructor(seed: number, isTraced = false) {
-    this.trace = new Trace(isTraced, () => this.cluster.clock.nowMs);
-    this.cluster = new TestCluster(REPLICAS, { superuserX509: ROOT, sessionTimeoutMsMin: LOCK_TIMEOUT_MS }, seed);
-    this.host = new ProcessHost(this.cluster);
-    this.main = new SimulatedProcess(this.host, 'operator', 40_000, { identities: [`x509:${ROOT}`] });
-    this.recipeProcesses = [1, 2].map((at) => new SimulatedProcess(this.host, `p${at}`, LOCK_TIMEOUT_MS));
-    this.holdProcesses = new Map(USERS.map((name) => [name, new SimulatedProcess(this.host, name, LOCK_TIMEOUT_MS)]));
-    this.faults = new LockFaults(this.cluster, this.host, [...this.recipeProcesses, ...this.holdProcesses.values()], this.trace);
+  constructor(
+    seed: number,
+    private readonly planted: string | null,
+    isTraced: boolean,
+  ) {
+    this.loop = new RunLoop(isTraced, { waitMsMax: STEP_TIMEOUT_MS });
+    const cluster = (this.cluster = new LockCluster(this.loop, seed, planted === 'session-never-suspended'));
+    const { random } = cluster;
+    this.callers = new Map(USERS.map((name) => [name, { process: cluster.addClient(name), clockRate: random.between(0.98, 1.02) }]));
+    this.lossChance = random.pick([0, 0.01, 0.05]);
+    // The recipes take most of a run's time, so the seeds that the `cluster` scenario runs omit them.
+    this.recipes =
+      seed % 4 === 1
+        ? new RecipesWorkload(
+            cluster,
+            ['p1', 'p2', 'p3', 'p4'].map((name) => cluster.addClient(name)),
+          )
+        : null;
   }
 
   async run(): Promise<LockRunStats> {
-    const { cluster } = this;
-    for (const replica of cluster.replicas) replica.access = { verifier };
+    const { loop, cluster, recipes } = this;
     cluster.start();
-    cluster.untilReady();
-    const workload = new LockWorkload(await this.finish(this.environment()));
-    await this.finish(workload.start());
-    const endMs = cluster.clock.nowMs + FAULTS_MS;
-    this.faults.start(FAULTS_MS);
-    await this.host.advance((cluster.random() * FAULTS_MS) / 2);
-    if (cluster.random() < 0.6) await this.replaceMember(this.anyReplica().id);
-    await this.advanceUntil('the end of the faults', () => cluster.clock.nowMs > endMs);
-    await this.finish(workload.awaitProgress(30_000));
-    await this.finish(workload.stop());
-    const { violations } = workload.monitor;
-    if (violations.length > 0) throw new ViolationError('lock', violations.join('; '));
-    return { ...workload.counts, membershipChanges: this.membershipChanges };
+    await loop.until('the cluster is ready', () => cluster.replicas.every(({ status }) => status?.ready === true));
+    const kinds = cluster.random.pick(KINDS);
+    const environment = await loop.within('the clients have connected', this.environment());
+    const workload = new LockWorkload(environment, kinds);
+    const { monitor } = workload;
+    monitor.violated.signal.addEventListener('abort', () => loop.report('lock', monitor.violations.join('; ')));
+    // An operator usually evicts an impaired holder before its lock can expire.
+    const hasOperator = cluster.random.chance(0.6);
+    await loop.within('the workloads have started', Promise.all([workload.start({ hasOperator }), recipes?.start()]));
+    await loop.pause(2_000);
+    await cluster.disturb(FAULTS_MS, () => [monitor, ...(recipes?.monitors.values() ?? [])].flatMap(({ claimants }) => claimants));
+
+    const before = new Map(monitor.acquisitions);
+    const progress = workload.awaitProgress(30_000);
+    const clients = [...USERS, ...environment.recipeClients.map((_, at) => `recipes-${at}`)];
+    const hasAcquiredTwice = (client: string): boolean => (monitor.acquisitions.get(client) ?? 0) >= (before.get(client) ?? 0) + 2;
+    await Promise.all([
+      loop.pause(FAULT_FREE_MS),
+      loop.until('every client has acquired the lock twice', () => clients.every(hasAcquiredTwice)),
+      loop.within('the workloads have ended', Promise.all([progress, recipes?.finish()])),
+    ]);
+    await loop.within('the lock workload has stopped', workload.stop());
+    await loop.within(
+      'the clients have closed',
+      Promise.all([...environment.recipeClients, environment.operator].map((each) => each.close())),
+    );
+    await this.checkNothingRemains();
+    const renewed = cluster.clients.reduce((sum, client) => sum + client.renewed, 0);
+    const { membershipChanges } = cluster;
+    return { ...workload.counts, ...recipes?.counts, kinds: kinds.join(), membershipChanges, holdsLost: this.holdsLost, renewed };
+  }
+
+  /** Checks the recipes' mutual exclusion. It runs after every event of a client. */
+  readonly check = (): void => this.recipes?.checkExclusion();
+
+  private async checkNothingRemains(): Promise<void> {
+    const { loop, cluster } = this;
+    await loop.until('no sessions remain', () => cluster.replicas.every(({ status }) => status?.sessions === 0));
+    // The lock's own znode may remain: a delayed first call can create it, and a container that never had children lasts for ten minutes.
+    let isEmpty = false;
+    await loop.until('no lock nodes remain', () => {
+      cluster.call(cluster.replica(1), { type: 'getChildren', path: LOCK_PATH, watch: false }, ({ code, result }) => {
+        isEmpty = result?.type === 'getChildren' ? result.children.length === 0 : code === ErrorCode.NONODE;
+      });
+      return isEmpty;
+    });
+    // A replica keeps the index of an unused queue or barrier for minutes.
+    if (this.recipes !== null) return;
+    await loop.until('no replica retains lock state', () =>
+      cluster.replicas.every(({ process }) => process?.engine && cluster.serviceOf(process.engine).pathsInUse === 0),
+    );
   }
 
   private async environment(): Promise<LockEnvironment> {
-    const { cluster, main } = this;
+    const { loop, cluster } = this;
+    const { operator, random } = cluster;
     return {
-      nowMs: () => cluster.clock.nowMs,
-      sleep: (ms) => new Promise((resolve) => void main.after(ms, resolve)),
-      random: () => cluster.random(),
+      nowMs: () => loop.nowMs,
+      sleep: operator.sleep,
+      random: () => random.next(),
       hold: (replica, request) => this.hold(cluster.replica(replica + 1), request),
-      replicaCount: REPLICAS,
-      recipeClients: await Promise.all(this.recipeProcesses.map((process) => process.start())),
-      operator: await main.start(),
+      replicaCount: cluster.ids.length,
+      recipeClients: await Promise.all([0, 1].map((at) => cluster.addClient(`recipes-${at}`).connect(LOCK_TIMEOUT_MS))),
+      operator: await operator.connect(40_000),
       terminateSession: async (sessionId, force) => {
-        const result = await this.call<{ readonly ok: boolean }>(main, this.anyReplica(), (engine, done) =>
-          engine.terminateSession(sessionId, force, done),
+        const result = await operator.call<{ readonly ok: boolean }>(
+          random.pick(cluster.replicas),
+          (engine, done) => void engine.terminateSession(sessionId, force, done),
+          CALL_TIMEOUT_MS,
         );
         if (result?.ok !== true) throw new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', 'the session may still exist');
       },
@@ -93,89 +141,34 @@ export class LockRun {
     };
   }
 
-  private hold(replica: TestReplica, request: HoldRequest): Promise<HoldResponse | null> {
-    const [user = ''] = new TextDecoder().decode(request.credentials[0]?.credential).split(':');
-    return this.call<HoldResponse | null>(this.holdProcesses.get(user) ?? this.main, replica, (engine, done) => {
-      this.host.recipeServiceOf(replica, engine).hold(request, { credentials: request.credentials }, (result) => {
-        if (this.trace.enabled) this.trace.add(`r${replica.id}`, `Hold of ${user}: ${JSON.stringify(result, omitBytes)}`);
+  /** Calls Hold with a random wait. During the faults, callers disappear, requests are duplicated, and responses are lost. */
+  private async hold(replica: SimulatedReplica, original: HoldRequest): Promise<HoldResponse | null> {
+    const { loop, cluster } = this;
+    const { random } = cluster;
+    const [user = ''] = original.id.split('-');
+    const caller = this.callers.get(user);
+    if (caller === undefined) throw new RangeError(`unknown user ${user}`);
+    const request = { ...original, waitMs: random.chance(0.5) ? 0 : 1 + random.below(800) };
+    const serve = (engine: EngineApi, done: (response: HoldResponse | null) => void): { cancel(): void } =>
+      cluster.serviceOf(engine).hold(request, { credentials: request.credentials }, (result) => {
+        if (loop.trace.enabled) loop.trace.add(user, `Hold: ${JSON.stringify(result, omitBytes)}`);
         done(result.ok ? result.value : null);
       });
-    });
-  }
-
-  /** Makes a unary call over the simulated network. Resolves to null if no response arrives in time. */
-  private call<T>(
-    caller: SimulatedProcess,
-    replica: TestReplica,
-    serve: (engine: EngineApi, done: (response: T) => void) => void,
-  ): Promise<T | null> {
-    caller.replicaId = replica.id;
-    const { engine, generation } = replica;
-    return new Promise((resolve) => {
-      caller.after(engine === null ? 1 : CALL_TIMEOUT_MS, () => resolve(null));
-      caller.overNetwork(replica.id, () => {
-        if (engine === null || replica.generation !== generation) return;
-        replica.whenAwake('messages', () =>
-          serve(engine, (response) => caller.overNetwork(replica.id, () => caller.whenAwake('frames', () => resolve(response)))),
-        );
-      });
-    });
-  }
-
-  /** Removes a member, leaves it running for a while, and adds it again with an empty disk. */
-  private async replaceMember(id: number): Promise<void> {
-    const { cluster, host } = this;
-    const { reserved } = this.faults;
-    const replica = cluster.replica(id);
-    const other = cluster.replica((id % REPLICAS) + 1);
-    // The operator needs a running replica to send its requests to. Partitions still hit all replicas.
-    for (const each of [id, other.id]) {
-      await this.advanceUntil(`replica ${each} to run`, () => !reserved.has(each));
-      reserved.add(each);
-    }
-    const member = (): { readonly voter: boolean } | undefined => other.engine?.status().config.members.find((each) => each.id === id);
-    await this.changeMembers(other, { leaving: [id] }, () => member() === undefined);
-    await host.advance(200 + cluster.random() * 2_500);
-    host.kill(replica);
-    const replacement = cluster.replaced(replica);
-    replacement.access = { verifier };
-    replacement.overrides = { joinsOnly: true };
-    replacement.start();
-    await this.changeMembers(other, { joining: [address(id)] }, () => member() !== undefined);
-    await this.advanceUntil(`replica ${id} votes again`, () => member()?.voter === true);
-    for (const each of [id, other.id]) reserved.delete(each);
-  }
-
-  /**
-   * Retries a membership change until `isDone` returns true. The cluster rejects changes while there is no leader or another change is
-   * pending.
-   */
-  private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
-    this.trace.add('operator', `requests ${JSON.stringify(change)}`);
-    let request = requestChange(via, change);
-    await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {
-      if (request.result !== null && !request.result.ok && !isDone()) request = requestChange(via, change);
-      return isDone() && request.result !== null;
-    });
-    this.membershipChanges += 1;
-  }
-
-  private anyReplica(): TestReplica {
-    return this.cluster.replica(1 + Math.floor(this.cluster.random() * REPLICAS));
-  }
-
-  /** Advances time until the promise settles. */
-  private async finish<T>(promise: Promise<T>): Promise<T> {
-    let isSettled = false;
-    const settle = (): void => void (isSettled = true);
-    promise.then(settle, settle);
-    await this.advanceUntil('a step of the workload', () => isSettled);
-    return promise;
-  }
-
-  private async advanceUntil(description: string, isDone: () => boolean): Promise<void> {
-    for (const endMs = this.cluster.clock.nowMs + STEP_TIMEOUT_MS; !isDone(); await this.host.advance(50)) {
-      if (this.cluster.clock.nowMs > endMs) throw new Error(`timed out waiting for ${description}`);
-    }
+    const lossChance = cluster.hasFaults ? this.lossChance : 0;
+    // A caller that dies never releases its lock node. The user's next attempt has a new ID, like a new process.
+    if (request.release && random.chance(2 * lossChance)) return null;
+    if (random.chance(2 * lossChance))
+      loop.after(random.exponential(1_500), null, () =>
+        cluster.withEngine(random.pick(cluster.replicas), (engine) => serve(engine, () => {})),
+      );
+    const isLost = random.chance(lossChance);
+    const response = await caller.process.call<HoldResponse | null>(
+      replica,
+      (engine, done) => serve(engine, isLost ? () => {} : done),
+      CALL_TIMEOUT_MS,
+    );
+    if (response?.state === 'lost' && !request.release) this.holdsLost += 1;
+    const factor = this.planted === 'validity-exceeded' ? PLANTED_VALIDITY_FACTOR : 1;
+    return response?.state === 'held' ? { ...response, validMs: (response.validMs * factor) / caller.clockRate } : response;
   }
 }

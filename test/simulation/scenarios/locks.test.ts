@@ -1,12 +1,25 @@
 import { runSeeds, seedRange } from '../runner';
+import type { LockRunStats } from './lock-run';
 
-test('P12 Hold callers and recipe clients never hold the lock together, despite evictions, revocations and membership changes', async () => {
-  const summary = await runSeeds('lock', seedRange(1, 4));
+test('P12 Hold and the recipes keep their guarantees under faults and evictions, and leave no state behind', async () => {
+  const summary = await runSeeds('lock', seedRange(1, 8));
   expect(summary.violations).toEqual([]);
   expect(summary.missing()).toEqual([]);
-}, 120_000);
+  const seen = summary.outcomes.map(({ stats }) => stats as LockRunStats);
+  expect(new Set(seen.map(({ kinds }) => kinds)).size).toBe(3);
+  expect(seen.filter(({ holdTurns, recipeTurns }) => holdTurns + recipeTurns <= 30)).toEqual([]);
+  expect(seen.filter(({ recipeHolds = 0 }) => recipeHolds > 100)).toHaveLength(2);
+}, 600_000);
 
-test('detects a renewal that ignores a deleted lock node', async () => {
-  const { violations } = await runSeeds('lock', seedRange(9, 4), { planted: 'deleted-lock-renewed' });
-  expect(violations.map(({ message }) => message)).toContainEqual(expect.stringContaining('got HELD after its lock node was deleted'));
-}, 120_000);
+test.each([
+  ['deleted-lock-renewed', 3, /got HELD after its lock node was deleted/],
+  ['validity-exceeded', 3, /hold the lock at the same time|is not greater than the previous token/],
+  ['session-never-suspended', 1, /hold the lock at the same time/],
+])(
+  'detects the planted fault %s',
+  async (planted, from, message) => {
+    const { violations } = await runSeeds('lock', seedRange(from, 20), { planted, stopAtFirstViolation: true });
+    expect(violations[0]?.message).toMatch(message);
+  },
+  600_000,
+);

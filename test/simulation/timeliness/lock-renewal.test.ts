@@ -1,8 +1,7 @@
 import { defaultSessionOptions } from '@grove/typescript/session';
 import { SeededRandom } from '@grove/test-kit';
-import { EventQueue } from '../environment/event-queue';
+import { RunLoop } from '../environment/run-loop';
 import type { SimulatedReplica } from '../environment/simulated-replica';
-import { Trace } from '../trace';
 import { ProbeClient } from './probe-client';
 import { TimelinessCluster } from './timeliness-cluster';
 import { timelinessPlanOf } from './timeliness-plan';
@@ -14,22 +13,15 @@ type Fault = (cluster: TimelinessCluster, leader: SimulatedReplica, random: Seed
 
 /** Injects a fault into three replicas with one lock holder each. A lock is lost if its holder is suspended. */
 function lostLocks(seed: number, hasWatch: boolean, fault: Fault): number {
-  const queue = new EventQueue();
+  const loop = new RunLoop(false);
+  const { queue, trace } = loop;
   const random = new SeededRandom(seed, 34);
-  const trace = new Trace(false, () => queue.nowMs);
   const plan = { ...timelinessPlanOf(seed), replicas: 3 };
   const holders: ProbeClient[] = [];
-  const report = (invariant: string, message: string): void => {
-    throw new Error(`seed ${seed}: ${invariant}: ${message}`);
-  };
-  const cluster = new TimelinessCluster(plan, queue, random.fork(), trace, report, () => holders.forEach((each) => each.onReplicaEnded()));
-  const advance = (durationMs: number): void => {
-    const endMs = Math.ceil(queue.nowMs + durationMs);
-    while (queue.step(endMs));
-    queue.nowMs = endMs;
-  };
+  const cluster = new TimelinessCluster(loop, random.fork(), plan, () => holders.forEach((each) => each.onReplicaEnded()));
+  const advance = (durationMs: number): void => loop.advanceTo(Math.ceil(loop.nowMs + durationMs));
   const { replicas } = cluster;
-  for (const replica of replicas) replica.start();
+  cluster.start();
   advance(3_000);
   const lost = new Set<ProbeClient>();
   for (const home of replicas) {
@@ -53,6 +45,7 @@ function lostLocks(seed: number, hasWatch: boolean, fault: Fault): number {
   if (leader === undefined) throw new Error(`seed ${seed}: no leader: ${cluster.describe()}`);
   fault(cluster, leader, random, queue.nowMs);
   advance(AFTERMATH_MS);
+  expect(loop.violations).toEqual([]);
   return lost.size;
 }
 

@@ -1,8 +1,8 @@
 import { SeededRandom } from '@grove/test-kit';
 import { internalsOf } from '../environment/engine-internals';
-import { EventQueue, Phase } from '../environment/event-queue';
+import { Phase } from '../environment/event-queue';
+import { RunLoop } from '../environment/run-loop';
 import type { SimulatedReplica } from '../environment/simulated-replica';
-import { Trace } from '../trace';
 import type { Violation } from '../violation';
 import { countCrowdPaths, type CrowdCounts } from './crowd-coverage';
 import { expectationsOf, RECOVERY_MS_MAX, zookeeperExpectationsOf } from './expectations';
@@ -30,16 +30,14 @@ export interface TimelinessResult extends Readonly<CrowdCounts> {
 /** Runs a seed's timeliness scenario: one impairment of a new cluster, with clients that start at the impaired replica. */
 export function runTimeliness(seed: number, isTraced = false): TimelinessResult {
   // The patch outlasts a main run, so a scenario that runs alone needs it too.
-  const run = new TimelinessRun(timelinessPlanOf(seed), new SeededRandom(seed, 31), isTraced);
+  const loop = new RunLoop(isTraced);
+  const run = new TimelinessRun(timelinessPlanOf(seed), new SeededRandom(seed, 31), loop);
   const counts = countCrowdPaths(() => run.run());
-  return { ...counts, violation: run.violation, clientsRescued: run.clientsRescued, trace: run.trace.lines };
+  return { ...counts, violation: loop.violations[0] ?? null, clientsRescued: run.clientsRescued, trace: loop.trace.lines };
 }
 
 class TimelinessRun {
-  violation: Violation | null = null;
   clientsRescued = 0;
-  readonly trace: Trace;
-  private readonly queue = new EventQueue();
   private readonly cluster: TimelinessCluster;
   private readonly workload: ProbeWorkload;
   private situation = 'before the impairment';
@@ -47,23 +45,18 @@ class TimelinessRun {
   constructor(
     private readonly plan: TimelinessPlan,
     private readonly random: SeededRandom,
-    isTraced: boolean,
+    private readonly loop: RunLoop,
   ) {
-    const { queue, report } = this;
-    this.trace = new Trace(isTraced, () => queue.nowMs);
-    this.cluster = new TimelinessCluster(plan, queue, random.fork(), this.trace, report, () => {
+    this.cluster = new TimelinessCluster(loop, random.fork(), plan, () => {
       for (const { client } of this.workload.probes) client.onReplicaEnded();
     });
-    this.workload = new ProbeWorkload(plan, queue, random.fork(), this.cluster, this.trace, report);
+    this.workload = new ProbeWorkload(plan, loop.queue, random.fork(), this.cluster, loop.trace, loop.report);
+    loop.describeState = () => `${this.situation}; ${this.cluster.describe()}`;
   }
 
-  private readonly report = (invariant: string, message: string): void => {
-    this.violation ??= { invariant, message: `${message} [${this.situation}] ${this.cluster.describe()}`, atMs: this.queue.nowMs };
-    this.trace.add('VIOLATED', `${invariant}: ${message}`);
-  };
-
   run(): void {
-    const { plan, queue, random, cluster, workload } = this;
+    const { plan, random, cluster, workload } = this;
+    const { queue } = this.loop;
     const leader = this.startCluster();
     if (leader === undefined) return;
     const followers = this.shuffled(cluster.replicas.filter((replica) => replica !== leader));
@@ -84,7 +77,7 @@ class TimelinessRun {
       this.situation += `; freeze after ${Math.round(freezeAfterMs)} ms`;
       queue.after(freezeAfterMs, null, Phase.io, () => impaired.forEach((replica) => replica.pause(untilMs - queue.nowMs)));
     }
-    this.trace.add('world', this.situation);
+    this.loop.trace.add('world', this.situation);
     if (victim !== null) this.awaitExpiry(victim, healthy, term, untilMs);
     this.advance(untilMs - queue.nowMs);
 
@@ -94,13 +87,13 @@ class TimelinessRun {
     this.await('recovery', Math.max(0, waitMs) + RECOVERY_MS_MAX, () => cluster.isReady && workload.isSettled);
     this.advance(AFTERMATH_MS);
     if (plan.impairment === 'largeWrite' && cluster.term !== term)
-      this.report('needless election', `the term went from ${term} to ${cluster.term} although the write made progress`);
+      this.loop.report('needless election', `the term went from ${term} to ${cluster.term} although the write made progress`);
   }
 
   /** Returns the leader. */
   private startCluster(): SimulatedReplica | undefined {
     const { cluster } = this;
-    for (const replica of cluster.replicas) replica.start();
+    cluster.start();
     this.await('bootstrap', START_MS_MAX, () => cluster.isReady);
     const { leader } = cluster;
     if (leader === undefined) return undefined;
@@ -136,36 +129,34 @@ class TimelinessRun {
    * reported the last heartbeat and returns in time to do so, the timeout starts again.
    */
   private awaitExpiry({ client, home }: Probe, healthy: readonly SimulatedReplica[], term: number, untilMs: number): void {
-    const { queue, cluster } = this;
+    const { loop, cluster } = this;
     client.die();
-    const diedMs = queue.nowMs;
+    const diedMs = loop.nowMs;
     const limitMs = this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS;
     const hasCrashed = !home.alive;
     const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.tree.session(client.core.id) === undefined);
-    while (this.violation === null && cluster.term === term && !hasExpired()) {
+    while (this.loop.violations.length === 0 && cluster.term === term && !hasExpired()) {
       const holdsHeartbeat = !hasCrashed && client.lastHeardMs > diedMs - REPORTED_WITHIN_MS;
-      if (queue.nowMs > (holdsHeartbeat ? Math.min(untilMs, diedMs + limitMs) : diedMs) + limitMs)
-        this.report('expiry liveness', `the session of ${client.name} still exists ${queue.nowMs - diedMs} ms after its client died`);
+      if (loop.nowMs > (holdsHeartbeat ? Math.min(untilMs, diedMs + limitMs) : diedMs) + limitMs)
+        this.loop.report('expiry liveness', `the session of ${client.name} still exists ${loop.nowMs - diedMs} ms after its client died`);
       this.advance(POLL_EVERY_MS);
     }
   }
 
   private await(description: string, withinMs: number, isReached: () => boolean): void {
-    const deadlineMs = this.queue.nowMs + withinMs;
-    while (this.violation === null && !isReached()) {
-      if (this.queue.nowMs >= deadlineMs) this.report('liveness', `no ${description} within ${Math.round(withinMs)} ms`);
+    const deadlineMs = this.loop.nowMs + withinMs;
+    while (this.loop.violations.length === 0 && !isReached()) {
+      if (this.loop.nowMs >= deadlineMs) this.loop.report('liveness', `no ${description} within ${Math.round(withinMs)} ms`);
       this.advance(POLL_EVERY_MS);
     }
   }
 
   /** Runs for this long, or until the first violation. */
   private advance(durationMs: number): void {
-    const { queue } = this;
-    const endMs = Math.ceil(queue.nowMs + durationMs);
-    while (this.violation === null && queue.nowMs < endMs) {
-      const pollMs = Math.min(endMs, queue.nowMs + POLL_EVERY_MS);
-      while (queue.step(pollMs));
-      queue.nowMs = pollMs;
+    const { loop } = this;
+    const endMs = Math.ceil(loop.nowMs + durationMs);
+    while (loop.violations.length === 0 && loop.nowMs < endMs) {
+      loop.advanceTo(Math.min(endMs, loop.nowMs + POLL_EVERY_MS));
       this.workload.poll();
     }
   }
