@@ -35,7 +35,7 @@ function replace(target: object, name: string, make: (original: never) => (...ar
 export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   'empty-parent-not-skipped': {
     violates: 'name',
-    seed: 1,
+    seed: 2,
     plant: () => replace(exportsOf('@grove/tree/internal/state/sequence-floor'), 'nextSequence', () => (creations: number) => creations),
   },
   'recoveries-skip-alike': {
@@ -61,7 +61,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
     seed: 1,
     plant: () =>
       replace(
-        exportsOf('@grove/engine/internal/startup/new-cluster'),
+        exportsOf('@grove/engine'),
         'beginRecoveredCluster',
         (begin: typeof beginRecoveredCluster): typeof begin =>
           (options, ports, { tree, lineage, term }, done) =>
@@ -70,7 +70,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   },
   'later-block-replayed': {
     violates: 'answer',
-    seed: 5,
+    seed: 6,
     plant: () => replace(LogReplay.prototype, 'isAfterLimit', () => () => false),
   },
   'abandoned-time-claimed': {
