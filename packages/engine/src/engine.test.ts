@@ -2,20 +2,8 @@ import { ErrorCode, decodeWatchResponse, encodeOperation, encodeUtf8, type Multi
 import { TestClient, create } from './testing/test-client';
 import { TestCluster } from './testing/test-cluster';
 
-function cluster(size = 3, overrides = {}, seed = 1): TestCluster {
-  const testCluster = new TestCluster(size, overrides, seed);
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
-function leaderOf(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
-}
-
 function followerOf(testCluster: TestCluster): number {
-  const leader = leaderOf(testCluster);
+  const leader = testCluster.untilLeader();
   return testCluster.replicas.find(({ id, engine }) => id !== leader && engine !== null)?.id ?? 0;
 }
 
@@ -23,7 +11,7 @@ const data = (length: number): string => 'x'.repeat(length);
 
 describe('a cluster of engines', () => {
   test('bootstraps from empty data directories, accepts writes on any replica, and returns the same data everywhere', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     for (const replica of [1, 2, 3]) {
       const client = new TestClient(testCluster).open(replica);
       expect(client.do(create(`/from-${replica}`, 'x')).code).toBe(0);
@@ -51,7 +39,7 @@ describe('a cluster of engines', () => {
   });
 
   test('a replica that lost its configuration rejoins as a new member instead of voting with an empty log', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(2);
     for (let at = 0; at < 10; at += 1) expect(client.do(create(`/n${at}`)).code).toBe(0);
     const lost = testCluster.replica(1);
@@ -79,7 +67,7 @@ describe('a cluster of engines', () => {
   });
 
   test('a single replica works as a cluster', () => {
-    const testCluster = cluster(1);
+    const testCluster = TestCluster.started(1);
     const client = new TestClient(testCluster).open(1);
     expect(client.do(create('/a')).code).toBe(0);
     testCluster.replica(1).crash();
@@ -89,9 +77,8 @@ describe('a cluster of engines', () => {
   });
 
   test('P2: pipelined requests are answered in order, and a read sees an earlier write', () => {
-    const testCluster = cluster();
-    const client = new TestClient(testCluster).open(followerOf(testCluster));
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started();
+    const client = new TestClient(testCluster).opened(followerOf(testCluster));
     const ids: number[] = [];
     ids.push(client.add(create('/n', '0')));
     for (let at = 1; at <= 50; at += 1) {
@@ -111,7 +98,7 @@ describe('a cluster of engines', () => {
     ['of the current frame', false],
     ['of the frames received before the session started', true],
   ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
-    const testCluster = cluster(1);
+    const testCluster = TestCluster.started(1);
     const writer = new TestClient(testCluster).open(1);
     // This znode is so large that reading it makes the engine send a response frame before the engine has finished processing the request
     // frame.
@@ -151,7 +138,7 @@ describe('a cluster of engines', () => {
   });
 
   test('P2: a frame or a drain signal that arrives during a setWatches replay is processed after the replay ends', () => {
-    const testCluster = cluster(1);
+    const testCluster = TestCluster.started(1);
     const writer = new TestClient(testCluster).open(1);
     const { zxid } = writer.do(create('/many'));
     // The events for these znodes span several frames.
@@ -181,7 +168,7 @@ describe('a cluster of engines', () => {
   });
 
   test('P6: a watch event precedes the response that shows the new state', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(2);
     client.do(create('/w'));
     client.do({ type: 'getData', path: '/w', watch: true });
@@ -194,10 +181,9 @@ describe('a cluster of engines', () => {
   });
 
   test('P8, P10: writes in flight when the leader crashes are applied once, without an error for the client', () => {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
-    const client = new TestClient(testCluster).open(followerOf(testCluster), 10_000);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
+    const client = new TestClient(testCluster).opened(followerOf(testCluster), 10_000);
     client.do(create('/q'));
     for (let at = 0; at < 200; at += 1) client.add(create('/q/n-', '', 'persistent', true));
     client.flush();
@@ -217,8 +203,8 @@ describe('a cluster of engines', () => {
   });
 
   test('S33: sessions that only ping or read on a follower survive a leader change; an inactive session expires and its ephemeral znodes are deleted', () => {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
     const follower = followerOf(testCluster);
     const alive = new TestClient(testCluster).open(follower, 4000);
     const reads = new TestClient(testCluster).open(follower, 4000);
@@ -245,7 +231,7 @@ describe('a cluster of engines', () => {
   });
 
   test('S60, P4: a write retried after moving to another replica gets the original response, and the old stream ends with SESSIONMOVED', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(1);
     const first = client.do(create('/s-', '', 'persistent', true), { sequence: 1 });
     const old = new TestClient(testCluster);
@@ -266,9 +252,8 @@ describe('a cluster of engines', () => {
   });
 
   test('a write rejected at admission and retried on another replica gets the original error and zxid', () => {
-    const testCluster = cluster(3, { maxPendingBytes: 1 });
-    const client = new TestClient(testCluster).open(1);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started(3, { maxPendingBytes: 1 });
+    const client = new TestClient(testCluster).opened(1);
     client.add(create('/taken'), { sequence: 1 });
     const first = client.do(create('/refused'), { sequence: 2 });
     expect(first.code).toBe(ErrorCode.THROTTLEDOP);
@@ -280,9 +265,8 @@ describe('a cluster of engines', () => {
   });
 
   test('rejects a wrong secret, an unknown session and a future zxid with the corresponding error codes', () => {
-    const testCluster = cluster();
-    const client = new TestClient(testCluster).open(1);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started();
+    const client = new TestClient(testCluster).opened(1);
     const thief = new TestClient(testCluster);
     Object.assign(thief, { sessionId: client.sessionId, secret: new Uint8Array(16) });
     thief.attach(2);
@@ -302,7 +286,7 @@ describe('a cluster of engines', () => {
   });
 
   test('a malformed frame ends only its own stream, with MARSHALLINGERROR', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const sent: Uint8Array[] = [];
     const stream = testCluster
       .replica(1)
@@ -314,7 +298,7 @@ describe('a cluster of engines', () => {
   });
 
   test('closing a session returns a response, deletes its ephemeral znodes and ends its stream', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(1);
     client.do(create('/e', '', 'ephemeral'));
     const close = client.add({ type: 'close' });
@@ -326,8 +310,8 @@ describe('a cluster of engines', () => {
   });
 
   test('P9: a linearizable read on a partitioned follower waits until the follower has caught up', () => {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
     const follower = followerOf(testCluster);
     const other = [1, 2, 3].find((id) => id !== leader && id !== follower) ?? 0;
     const writer = new TestClient(testCluster).open(leader);
@@ -349,9 +333,8 @@ describe('a cluster of engines', () => {
 
   test('P5: every acknowledged write survives a simultaneous power loss of all replicas', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      const testCluster = cluster(3, {}, seed);
-      const client = new TestClient(testCluster).open(1 + (seed % 3), 40_000);
-      testCluster.clock.until(() => client.sessionId > 0);
+      const testCluster = TestCluster.started(3, {}, seed);
+      const client = new TestClient(testCluster).opened(1 + (seed % 3), 40_000);
       for (let at = 0; at < 300; at += 1) {
         client.add(create(`/n${at}`, 'v'));
         if (at % 7 === 0) client.flush();
@@ -375,10 +358,10 @@ describe('a cluster of engines', () => {
   });
 
   test('S04 S05 a replica that was down while the log was compacted catches up from a snapshot', () => {
-    const testCluster = cluster(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
+    const testCluster = TestCluster.started(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
     const down = followerOf(testCluster);
     testCluster.replica(down).crash();
-    const client = new TestClient(testCluster).open(leaderOf(testCluster), 40_000);
+    const client = new TestClient(testCluster).open(testCluster.untilLeader(), 40_000);
     for (let at = 0; at < 1500; at += 1) {
       client.add(create(`/n${at}`, 'v'));
       if (at % 20 === 19) {
@@ -399,8 +382,8 @@ describe('a cluster of engines', () => {
   });
 
   test('a replica that lost its data directory rejoins as a learner and is promoted to voter', () => {
-    const testCluster = cluster();
-    const client = new TestClient(testCluster).open(leaderOf(testCluster), 40_000);
+    const testCluster = TestCluster.started();
+    const client = new TestClient(testCluster).open(testCluster.untilLeader(), 40_000);
     client.do(create('/kept'));
     const lost = followerOf(testCluster);
     testCluster.replica(lost).crash();
@@ -421,7 +404,7 @@ describe('a cluster of engines', () => {
   });
 
   test('unary calls support writes, error codes, sessions and reads at a zxid', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const engine = testCluster.replica(followerOf(testCluster)).engine;
     if (engine === null || engine === undefined) throw new Error('no engine');
     const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
@@ -467,7 +450,7 @@ describe('a cluster of engines', () => {
   });
 
   test('P7: a Watch stream delivers every change once and in order, even when resumed from a cursor on another replica', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const responses: WatchResponse[] = [];
     const watch = (replica: number, startCursor: Uint8Array): { cancel(): void } => {
       const engine = testCluster.replica(replica).engine;
@@ -502,7 +485,7 @@ describe('a cluster of engines', () => {
   });
 
   test('rejects a Watch stream from a zxid that the cluster has not reached', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const ends: number[] = [];
     testCluster
       .replica(2)
@@ -515,9 +498,8 @@ describe('a cluster of engines', () => {
   });
 
   test('disconnects a client that never acknowledges responses, so that stored responses cannot fill the replicated state', () => {
-    const testCluster = cluster(1);
-    const client = new TestClient(testCluster).open(1, 40_000);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started(1);
+    const client = new TestClient(testCluster).opened(1, 40_000);
     client.do(create('/n'));
     for (let sent = 0; sent < 60_000 && client.ended === null; sent += 5000) {
       for (let at = 0; at < 5000; at += 1) client.add({ type: 'setData', path: '/n', data: new Uint8Array(0), version: null });
@@ -531,10 +513,9 @@ describe('a cluster of engines', () => {
   });
 
   test('a leader transfers leadership on graceful shutdown, so no request fails and no session is lost', () => {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
-    const client = new TestClient(testCluster).open(followerOf(testCluster), 10_000);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
+    const client = new TestClient(testCluster).opened(followerOf(testCluster), 10_000);
     let stopped = false;
     testCluster.replica(leader).engine?.stop(() => {
       stopped = true;
@@ -547,10 +528,9 @@ describe('a cluster of engines', () => {
   });
 
   test('a graceful shutdown updates the tail marker after the last log write, and closes each store after its last write', () => {
-    const testCluster = cluster(1);
+    const testCluster = TestCluster.started(1);
     const { log, tailMarker, snapshots, engine } = testCluster.replica(1);
-    const client = new TestClient(testCluster).open(1, 40_000);
-    testCluster.clock.until(() => client.sessionId > 0);
+    const client = new TestClient(testCluster).opened(1, 40_000);
     const done: string[] = [];
     const batch = log.batch.bind(log);
     log.batch = (ops, sync, callback) => {

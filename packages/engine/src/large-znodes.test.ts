@@ -43,12 +43,6 @@ function slowCluster(options: Partial<EngineOptions> = {}): ReturnType<typeof st
   return start(cluster);
 }
 
-function session(cluster: TestCluster, replica: number): TestClient {
-  const client = new TestClient(cluster).open(replica, 40_000);
-  cluster.clock.until(() => client.sessionId !== 0);
-  return client;
-}
-
 function createLarge(path: string): Operation {
   return { type: 'create', path, data, kind: 'persistent', sequential: false };
 }
@@ -61,7 +55,7 @@ describe('10 MiB znodes on slow links', () => {
   test('each of four concurrent writes crosses a link once, pings are answered meanwhile, and the term does not change', () => {
     const { cluster, leader, near, far } = slowCluster();
     const terms = termsOf(cluster);
-    const writers = [leader, near, near, far].map((replica) => session(cluster, replica));
+    const writers = [leader, near, near, far].map((replica) => new TestClient(cluster).opened(replica, 40_000));
     for (const [n, writer] of writers.entries()) {
       writer.add(createLarge(`/n${n}`));
       writer.flush();
@@ -82,7 +76,7 @@ describe('10 MiB znodes on slow links', () => {
   test('a lost forwarded write and lost appends are resent', () => {
     // The loss can cost the leader its term, and it would then send its client away.
     const { cluster, leader, near } = slowCluster({ lagMsMax: 60_000 });
-    const [remote, local] = [session(cluster, near), session(cluster, leader)];
+    const [remote, local] = [new TestClient(cluster).opened(near, 40_000), new TestClient(cluster).opened(leader, 40_000)];
     cluster.losses = 1;
     expect(remote.do(createLarge('/forwarded')).code).toBe(0);
     cluster.losses = 2;
@@ -92,7 +86,7 @@ describe('10 MiB znodes on slow links', () => {
 
   test('a follower with the default limits receives each snapshot chunk once, and serves the data', () => {
     const { cluster, leader, far } = slowCluster({ snapshotEveryEntries: 5, logKeepEntries: 0 });
-    const writer = session(cluster, leader);
+    const writer = new TestClient(cluster).opened(leader, 40_000);
     cluster.replica(far).kill();
     for (const path of ['/a', '/b']) writer.do(createLarge(path));
     for (let n = 0; n < 20; n += 1) writer.do(create(`/small${n}`));
@@ -102,7 +96,7 @@ describe('10 MiB znodes on slow links', () => {
     cluster.untilConverged();
     expect(cluster.copies.get(`${leader}-${far} snapshot`)).toBe(2);
     cluster.untilReady();
-    const reader = session(cluster, far);
+    const reader = new TestClient(cluster).opened(far, 40_000);
     const { result } = reader.do({ type: 'getData', path: '/b', watch: false });
     expect(result?.type === 'getData' && result.data.length).toBe(DATA_BYTES);
     expect(reader.do({ type: 'setData', path: '/b', data: data.subarray(0, MIB), version: null }).code).toBe(ErrorCode.DATATOOLARGE);
@@ -141,7 +135,7 @@ test('a leader sends heartbeats between the slow steps of one event loop iterati
   }
   const { cluster, leader } = start(new SlowCopyCluster(3, raised));
   const terms = termsOf(cluster);
-  expect(session(cluster, leader).do(createLarge('/large')).code).toBe(0);
+  expect(new TestClient(cluster).opened(leader, 40_000).do(createLarge('/large')).code).toBe(0);
   expect(sent.slice(0, 6)).toEqual(['append', 'control', 'control', 'append', 'control', 'control']);
   expect(termsOf(cluster)).toEqual(terms);
 });
@@ -149,11 +143,11 @@ test('a leader sends heartbeats between the slow steps of one event loop iterati
 describe('events with large values', () => {
   test('a multi with a large value is sent to one watcher per tick', () => {
     const { cluster, leader } = start(new TestCluster(1, raised));
-    const watchers = [1, 2, 3].map(() => session(cluster, leader));
+    const watchers = [1, 2, 3].map(() => new TestClient(cluster).opened(leader, 40_000));
     for (const watcher of watchers) watcher.do({ type: 'addWatch', path: '/large', mode: 'persistent', withData: true });
     const peak = cluster.trackPeakWork();
     const parts = [create('/small'), createLarge('/large')];
-    expect(session(cluster, leader).do({ type: 'multi', parts } as Operation).code).toBe(0);
+    expect(new TestClient(cluster).opened(leader, 40_000).do({ type: 'multi', parts } as Operation).code).toBe(0);
     expect(watchers.map(({ details }) => details[0]?.data?.length)).toEqual([DATA_BYTES, DATA_BYTES, DATA_BYTES]);
     expect(peak.events).toBe(1);
   });
@@ -166,7 +160,7 @@ describe('events with large values', () => {
       const sink = { send: (response: Uint8Array) => sizes.push(response.length), backlogBytes: () => 0, end: () => undefined };
       cluster.replica(leader).engine?.openWatch(call, sink);
     }
-    const writer = session(cluster, leader);
+    const writer = new TestClient(cluster).opened(leader, 40_000);
     const peak = cluster.trackPeakWork();
     writer.do(createLarge('/large'));
     cluster.clock.until(() => sizes.filter((size) => size > DATA_BYTES).length === 3);

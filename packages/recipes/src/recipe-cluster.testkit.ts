@@ -144,8 +144,7 @@ export class RecipeTestCluster {
       clearTimer: (timer) => clock.cancel(timer as ReturnType<typeof clock.after>),
       defer: (fire) => void clock.after(0, fire),
     };
-    const engine = this.cluster.replica(id).engine;
-    if (engine === null) throw new Error('not started');
+    const engine = this.cluster.replica(id).running;
     return new RecipeService({
       clock: ports,
       engine: {

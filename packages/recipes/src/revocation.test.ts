@@ -56,8 +56,7 @@ function restrictedCluster() {
     if (result === undefined) throw new Error('no result');
     return result;
   };
-  const { engine } = world.cluster.replica(2);
-  if (engine === null) throw new Error('not started');
+  const engine = world.cluster.replica(2).running;
   return { world, root, change, resultOf, engine };
 }
 

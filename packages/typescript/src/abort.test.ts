@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { ErrorCode, type Stat } from '@grove/wire';
-import { GroveClient, SessionCore, defaultSessionOptions } from './index';
-import { FakeClock, FakeTransport } from './testing/fake-replica';
+import { GroveClient } from './index';
+import { scriptedSession } from './testing/fake-replica';
 
 const stat = { czxid: 1, mzxid: 1, pzxid: 1, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
 const anyStat: Stat = { ...stat, kind: 'persistent', ownerSessionId: 0, ttlMs: 0, dataLength: 0, numChildren: 0 };
@@ -9,9 +9,7 @@ const dataResult = { type: 'getData', data: new Uint8Array(0), stat: anyStat } a
 const reason = new Error('stop');
 
 function setUp() {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
+  const { clock, transport, core } = scriptedSession({ endpoints: ['a:1', 'b:2'] });
   core.start();
   transport.last.started({ timeoutMs: 10_000 }).flush();
   const controller = new AbortController();

@@ -1,14 +1,11 @@
-import { GroveClient, SessionCore, defaultSessionOptions } from './index';
-import { FakeClock, FakeTransport } from './testing/fake-replica';
+import { GroveClient } from './index';
+import { scriptedSession } from './testing/fake-replica';
 
 beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick'] }));
 afterEach(() => jest.useRealTimers());
 
 test('close waits while writes are answered, and each write that it abandons reports the numbers', async () => {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const options = { ...defaultSessionOptions, endpoints: ['a:1'], maxInFlight: 2 };
-  const core = new SessionCore(options, { clock, transport, random: { next: () => 0.5 } });
+  const { clock, transport, core } = scriptedSession({ endpoints: ['a:1'], maxInFlight: 2 });
   core.start();
   const replica = transport.last.started().flush();
   const client = new GroveClient(core, { endpoints: [] });

@@ -1,6 +1,6 @@
 import { ErrorCode, type OperationResult, type Stat } from '@grove/wire';
-import { GroveClient, ReadOvertakenError, SessionCore, defaultSessionOptions } from './index';
-import { FakeClock, FakeTransport, type FakeConnection } from './testing/fake-replica';
+import { GroveClient, ReadOvertakenError } from './index';
+import { type FakeConnection, scriptedSession } from './testing/fake-replica';
 
 const times = { czxid: 5, mzxid: 5, pzxid: 5, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
 const stat: Stat = { ...times, kind: 'persistent', ownerSessionId: 0, ttlMs: 0, dataLength: 0, numChildren: 0 };
@@ -12,9 +12,7 @@ const data = (changes: Partial<Stat> = {}): OperationResult => ({
 
 /** Opens a session at zxid 10. */
 function setUp() {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
+  const { clock, transport, core } = scriptedSession({ endpoints: ['a:1', 'b:2'] });
   core.start();
   transport.last.started({ zxid: 10 }).flush();
   /** Sends the queued requests, loses the connection, and sends them again on a connection that starts at zxid 30. */

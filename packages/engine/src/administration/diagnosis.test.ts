@@ -8,12 +8,9 @@ const ALL: ListSessionsRequest = { sessionId: 0, owningBelow: '', limit: 0, afte
 const ANONYMOUS_CALLER: DiagnosisCaller = { sessionId: 0, sessionSecret: new Uint8Array(0) };
 
 function running(replicas: number, options = {}): { cluster: TestCluster; diagnosisOf: (id: number) => DiagnosisApi } {
-  const cluster = new TestCluster(replicas, options);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(replicas, options);
   const diagnosisOf = (id: number): DiagnosisApi => {
-    const engine = cluster.replica(id).engine;
-    if (engine === null) throw new Error(`replica ${id} is not running`);
+    const engine = cluster.replica(id).running;
     return engine.diagnosis;
   };
   return { cluster, diagnosisOf };

@@ -11,9 +11,7 @@ const BATCH_BYTES = 32 * 1024;
 afterEach(() => jest.restoreAllMocks());
 
 function startImport(replicas: number, overrides: Partial<EngineOptions> = {}) {
-  const cluster = new TestCluster(replicas, { superuserX509: ROOT, ...overrides });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(replicas, { superuserX509: ROOT, ...overrides });
   const leader = cluster.leader ?? cluster.replica(1);
   let sequence = 0;
   const send = (finish = false): void => {

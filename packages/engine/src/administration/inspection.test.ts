@@ -2,9 +2,7 @@ import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 test('lists sessions, optionally with their ephemeral znodes and watches', () => {
-  const cluster = new TestCluster(1);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1);
   const [one, other] = [new TestClient(cluster).open(1), new TestClient(cluster).open(1)];
   for (const path of ['/e', '/f']) one.do({ type: 'create', path, data: new Uint8Array(0), kind: 'ephemeral', sequential: false });
   one.do({ type: 'exists', path: '/w', watch: true });
@@ -38,9 +36,7 @@ test('lists sessions, optionally with their ephemeral znodes and watches', () =>
 });
 
 test('lists caught-up followers only on the leader, and omits those that are down', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const client = new TestClient(cluster).open(1);
   expect(client.do({ type: 'create', path: '/a', data: new Uint8Array(0), kind: 'persistent', sequential: false }).code).toBe(0);
   cluster.untilConverged();

@@ -1,9 +1,7 @@
 import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 function running(count = 3): { readonly cluster: TestCluster; readonly leader: TestReplica; readonly others: readonly TestReplica[] } {
-  const cluster = new TestCluster(count);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(count);
   const { leader } = cluster;
   if (leader === undefined) throw new Error('no leader');
   return { cluster, leader, others: cluster.replicas.filter((replica) => replica !== leader) };

@@ -12,9 +12,7 @@ const superuser: MembershipCall = { ...anonymous, caller: { identities: ['x509:C
 type Result = SessionResult<{ zxid: number }>;
 
 function started(size: number, overrides: Partial<EngineOptions> = {}): TestCluster {
-  const cluster = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 1000, ...overrides });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(size, { snapshotEveryEntries: 20, logKeepEntries: 1000, ...overrides });
   cluster.clock.run(1_000);
   return cluster;
 }

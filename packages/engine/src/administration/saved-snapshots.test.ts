@@ -27,8 +27,7 @@ class Saver {
     identity = superuser,
     readonly takes = true,
   ) {
-    const { engine } = replica;
-    if (engine === null) throw new Error('the replica is down');
+    const engine = replica.running;
     this.stream = engine.saveSnapshot(identity, {
       send: (bytes) => {
         expect(this.outcome).toBeNull();
@@ -63,9 +62,7 @@ class Saver {
 }
 
 function cluster(overrides: Partial<EngineOptions> = {}, size = 3): TestCluster {
-  const testCluster = new TestCluster(size, { superuserX509: 'CN=root', ...overrides });
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(size, { superuserX509: 'CN=root', ...overrides });
   // Wait until the feature level is raised and the cluster is idle.
   testCluster.clock.run(1_000);
   return testCluster;

@@ -25,9 +25,7 @@ class Importing {
   private sequence = 0;
 
   constructor(overrides: Partial<EngineOptions> = {}) {
-    this.cluster = new TestCluster(3, { superuserX509: ROOT, ...overrides });
-    this.cluster.start();
-    this.cluster.untilReady();
+    this.cluster = TestCluster.started(3, { superuserX509: ROOT, ...overrides });
   }
 
   get leader(): TestReplica {

@@ -5,9 +5,7 @@ import { TestCluster } from '../testing/test-cluster';
 const LIMIT = 1_000_000;
 
 function start(): { cluster: TestCluster; client: TestClient; status: () => { memoryBytes: number; refusedForMemory: boolean } } {
-  const cluster = new TestCluster(1, { memoryMaxBytes: LIMIT, historyMaxBytes: 16 * LIMIT, valueHistoryMaxBytes: 64 * LIMIT });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1, { memoryMaxBytes: LIMIT, historyMaxBytes: 16 * LIMIT, valueHistoryMaxBytes: 64 * LIMIT });
   const status = () => cluster.replica(1).engine?.status() ?? { memoryBytes: NaN, refusedForMemory: true };
   return { cluster, client: new TestClient(cluster).open(1, 40_000), status };
 }

@@ -5,10 +5,7 @@ import { TestCluster } from '../testing/test-cluster';
 const RESERVE = 1e9;
 
 function cluster(): TestCluster {
-  const testCluster = new TestCluster(3, { diskReserveBytes: RESERVE });
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
+  return TestCluster.started(3, { diskReserveBytes: RESERVE });
 }
 
 const low = (testCluster: TestCluster, id: number): boolean => testCluster.replica(id).engine?.status().diskLow === true;
@@ -18,11 +15,6 @@ function fill(testCluster: TestCluster, ids: readonly number[], freeBytes = RESE
   for (const id of ids) testCluster.replica(id).freeBytes = freeBytes;
   testCluster.clock.until(() => ids.every((id) => low(testCluster, id)));
   testCluster.clock.run(500);
-}
-
-function leaderId(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
 }
 
 test('S08 rejects writes that add data while a majority is below the disk reserve, but allows deletions, reads and sessions', () => {
@@ -37,8 +29,7 @@ test('S08 rejects writes that add data while a majority is below the disk reserv
   expect(client.do({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null }).code).toBe(ErrorCode.THROTTLEDOP);
   expect(client.do({ type: 'exists', path: '/a', watch: false }).code).toBe(0);
   expect(client.do({ type: 'delete', path: '/a', version: null }).code).toBe(0);
-  const other = new TestClient(testCluster).open(2);
-  testCluster.clock.until(() => other.sessionId !== 0);
+  const other = new TestClient(testCluster).opened(2);
   expect(other.do({ type: 'close' }).code).toBe(0);
 
   // Because of hysteresis, free space slightly above the reserve does not clear the disk pressure.
@@ -67,7 +58,7 @@ test('S08 expires sessions and their ephemeral znodes when the disks are full', 
 
 test('S08 a leader that is low on disk space transfers leadership to a voter with space; if no voter has space, the cluster still has a leader', () => {
   const testCluster = cluster();
-  const first = leaderId(testCluster);
+  const first = testCluster.untilLeader();
   const [full = 0, free = 0] = [1, 2, 3].filter((id) => id !== first);
   fill(testCluster, [full]);
   fill(testCluster, [first]);
@@ -85,7 +76,7 @@ test('S08 a leader that is low on disk space transfers leadership to a voter wit
 
 test.each([0, 50])('S08 writes stay rejected while a leader hands over, if its disk fills after %i ms', (delayMs) => {
   const testCluster = cluster();
-  const first = leaderId(testCluster);
+  const first = testCluster.untilLeader();
   const [full = 0, free = 0] = [1, 2, 3].filter((id) => id !== first);
   fill(testCluster, [full]);
   testCluster.clock.run(delayMs);
@@ -103,7 +94,7 @@ test.each([0, 50])('S08 writes stay rejected while a leader hands over, if its d
 
 test('S08 a single replica below the disk reserve blocks no writes, including those of its own clients', () => {
   const testCluster = cluster();
-  const leader = leaderId(testCluster);
+  const leader = testCluster.untilLeader();
   const full = leader === 1 ? 2 : 1;
   fill(testCluster, [full]);
   const client = new TestClient(testCluster).open(full);
@@ -115,10 +106,9 @@ test('S08 a single replica below the disk reserve blocks no writes, including th
 
 test('S08 a follower below half its disk reserve stops appending, still votes, and catches up when space is freed', () => {
   const testCluster = cluster();
-  const leader = leaderId(testCluster);
+  const leader = testCluster.untilLeader();
   const [full = 0, third = 0] = [1, 2, 3].filter((id) => id !== leader);
-  const stranded = new TestClient(testCluster).open(full);
-  testCluster.clock.until(() => stranded.sessionId !== 0);
+  const stranded = new TestClient(testCluster).opened(full);
   fill(testCluster, [full], RESERVE / 2 - 1);
   const before = testCluster.replica(full).engine?.status().appliedIndex ?? 0;
   const client = new TestClient(testCluster).open(leader);
@@ -142,7 +132,7 @@ test('S08 a follower below half its disk reserve stops appending, still votes, a
 
 test('S08 rejects writes that add data if one of three replicas is down and another is low on disk space', () => {
   const testCluster = cluster();
-  const leader = leaderId(testCluster);
+  const leader = testCluster.untilLeader();
   const [full = 0, down = 0] = [1, 2, 3].filter((id) => id !== leader);
   fill(testCluster, [full]);
   testCluster.replica(down).crash();

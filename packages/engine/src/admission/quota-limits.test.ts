@@ -7,9 +7,7 @@ const bytesAlone: Operation = { type: 'setQuota', path: '/q', quota: { countHard
 const none = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 
 test.each(['stream', 'unary'])('treats an omitted quota limit as unlimited: %s', (variant) => {
-  const cluster = new TestCluster(1);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1);
   const client = new TestClient(cluster).open(1);
   client.do(create('/q'));
   const set = (operation: Operation): number => {

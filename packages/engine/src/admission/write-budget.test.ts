@@ -6,9 +6,7 @@ const MIB = 1024 * 1024;
 const EMPTY = new Uint8Array(0);
 
 function started(memoryMaxBytes: number): { testCluster: TestCluster; client: TestClient } {
-  const testCluster = new TestCluster(3, { memoryMaxBytes, sessionTimeoutMsMax: 1_000_000 });
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(3, { memoryMaxBytes, sessionTimeoutMsMax: 1_000_000 });
   testCluster.clock.run(1_000);
   return { testCluster, client: new TestClient(testCluster).open(1, 1_000_000) };
 }

@@ -14,9 +14,7 @@ let leader: number;
 let follower: number;
 
 beforeEach(() => {
-  cluster = new TestCluster(3, { superuserX509: ROOT });
-  cluster.start();
-  cluster.untilReady();
+  cluster = TestCluster.started(3, { superuserX509: ROOT });
   leader = cluster.leader?.id ?? 0;
   follower = (leader % 3) + 1;
 });

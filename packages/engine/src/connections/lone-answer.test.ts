@@ -2,11 +2,8 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 test('answers a single read immediately, and batches the responses to several reads in one frame', () => {
-  const cluster = new TestCluster(3, {}, 1);
-  cluster.start();
-  cluster.untilReady();
-  const client = new TestClient(cluster).open(1, 40_000);
-  cluster.clock.until(() => client.sessionId > 0);
+  const cluster = TestCluster.started(3, {}, 1);
+  const client = new TestClient(cluster).opened(1, 40_000);
   client.do(create('/a'));
   const answeredEarly = (reads: number): number => {
     const ids = Array.from({ length: reads }, () => {
@@ -25,9 +22,7 @@ test('answers a single read immediately, and batches the responses to several re
 });
 
 test.each(['leader', 'follower'])('the %s sends a single write immediately, and batches several writes', (role) => {
-  const cluster = new TestCluster(3, {}, 1);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, {}, 1);
   const leader = cluster.leader?.id ?? 0;
   const client = new TestClient(cluster).open(role === 'leader' ? leader : (leader % 3) + 1, 40_000);
   client.do(create('/a'));

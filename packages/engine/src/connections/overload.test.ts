@@ -9,9 +9,7 @@ const SESSIONS = 10_000;
 const TIMEOUT_MS = 30_000;
 
 function cluster(overrides = {}): { testCluster: TestCluster; leader: number; follower: number } {
-  const testCluster = new TestCluster(3, overrides);
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(3, overrides);
   const leader = testCluster.leader?.id ?? 0;
   return { testCluster, leader, follower: leader === 1 ? 2 : 1 };
 }
@@ -144,8 +142,7 @@ class SlowClient {
   private unread: Uint8Array[] = [];
 
   constructor(testCluster: TestCluster, replica: number) {
-    const engine = testCluster.replica(replica).engine;
-    if (engine === null) throw new Error(`replica ${replica} is down`);
+    const engine = testCluster.replica(replica).running;
     this.stream = engine.openStream({
       send: (frame) => {
         this.unread.push(frame);

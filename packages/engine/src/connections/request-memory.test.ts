@@ -7,11 +7,8 @@ const LARGE_READ: Operation = { type: 'exists', path: '/'.padEnd(100_000, 'p'), 
 
 /** Starts a cluster in which linearizable reads and writes stay pending until the test advances the clock. */
 function start() {
-  const cluster = new TestCluster(3, { maxBacklogBytes: LIMIT });
-  cluster.start();
-  cluster.untilReady();
-  const { engine } = cluster.replica(1);
-  if (engine === null) throw new Error('the replica is down');
+  const cluster = TestCluster.started(3, { maxBacklogBytes: LIMIT });
+  const engine = cluster.replica(1).running;
   const client = new TestClient(cluster).open(1, 40_000);
   client.do(create('/a'));
   cluster.clock.run(100);

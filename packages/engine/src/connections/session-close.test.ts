@@ -36,9 +36,7 @@ describe('closing a session', () => {
   test.each(faults)('S30 no ephemeral znode survives on any replica if %s at any step (ZK-2355, 4837)', (_name, fault) => {
     for (let step = 0; step < STEPS; step += 1) {
       // Take snapshots often, so that a restarted replica loads the sessions and their ephemeral znodes from a snapshot.
-      const cluster = new TestCluster(3, { snapshotEveryEntries: 4, logKeepEntries: 2 }, step + 1);
-      cluster.start();
-      cluster.untilReady();
+      const cluster = TestCluster.started(3, { snapshotEveryEntries: 4, logKeepEntries: 2 }, step + 1);
       const leader = cluster.leader?.id ?? 0;
       const host = leader === 1 ? 2 : 1;
       const client = new TestClient(cluster).open(host, TIMEOUT_MS);
@@ -74,9 +72,7 @@ describe('session expiry', () => {
    * leader's log but not yet committed.
    */
   function decided(): { cluster: TestCluster; client: TestClient; leader: number; beforeDecision: () => void; decide: () => void } {
-    const cluster = new TestCluster(3, {}, 1);
-    cluster.start();
-    cluster.untilReady();
+    const cluster = TestCluster.started(3, {}, 1);
     const leader = cluster.leader?.id ?? 0;
     const host = leader === 1 ? 2 : 1;
     const client = new TestClient(cluster).open(host, TIMEOUT_MS);

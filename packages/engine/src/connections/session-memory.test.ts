@@ -21,9 +21,7 @@ function live(): { readonly heap: number; readonly buffers: number } {
 const sink: ClientSink = { send: () => undefined, backlogBytes: () => 0, end: () => undefined };
 
 test('an idle session stream allocates neither an output buffer nor a request queue', () => {
-  const cluster = new TestCluster(1);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1);
   const { engine } = cluster.replica(1);
   const open = (count: number): unknown[] => Array.from({ length: count }, () => engine?.openStream(sink));
   const first = open(100);

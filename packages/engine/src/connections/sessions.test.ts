@@ -2,20 +2,8 @@ import { ErrorCode, encodeOperation, encodeUtf8, type MultiPart, type Operation 
 import { TestClient, create, type TestAnswer } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
-function cluster(size = 3, overrides = {}, seed = 1): TestCluster {
-  const testCluster = new TestCluster(size, overrides, seed);
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
-function leaderOf(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
-}
-
 function followersOf(testCluster: TestCluster): number[] {
-  const leader = leaderOf(testCluster);
+  const leader = testCluster.untilLeader();
   return testCluster.replicas.filter(({ id }) => id !== leader).map(({ id }) => id);
 }
 
@@ -35,8 +23,8 @@ const data = (length: number): string => 'x'.repeat(length);
 
 describe('overload', () => {
   test('bounds the writes queued on the leader when followers are slow, and loses no accepted write', () => {
-    const testCluster = cluster(3, { maxWaitingBytes: 200_000, maxPendingBytes: 2_000_000, blockBytesMax: 50_000 });
-    const leader = testCluster.replica(leaderOf(testCluster));
+    const testCluster = TestCluster.started(3, { maxWaitingBytes: 200_000, maxPendingBytes: 2_000_000, blockBytesMax: 50_000 });
+    const leader = testCluster.replica(testCluster.untilLeader());
     const clients = testCluster.replicas.map(({ id }) => new TestClient(testCluster).open(id, 40_000));
     testCluster.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
     for (const [at, client] of clients.entries()) expect(client.do(create(`/n${at}`)).code).toBe(0);
@@ -77,7 +65,7 @@ describe('overload', () => {
   });
 
   test('limits the number of sessions for streams and unary calls, and returns a retry delay', () => {
-    const testCluster = cluster(1, { maxSessions: 2 });
+    const testCluster = TestCluster.started(1, { maxSessions: 2 });
     const clients = [1, 2].map(() => new TestClient(testCluster).open(1));
     testCluster.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
     const third = new TestClient(testCluster).open(1);
@@ -88,12 +76,11 @@ describe('overload', () => {
     expect(results).toMatchObject([{ ok: false, code: ErrorCode.THROTTLEDOP }]);
     expect((results[0] as { retryAfterMs: number }).retryAfterMs).toBeGreaterThan(0);
     clients[0]?.do({ type: 'close' });
-    const fourth = new TestClient(testCluster).open(1);
-    testCluster.clock.until(() => fourth.sessionId > 0);
+    new TestClient(testCluster).opened(1);
   });
 
   test('counts sessions that are still opening towards the limit, for streams and unary calls', () => {
-    const testCluster = cluster(1, { maxSessions: 50 });
+    const testCluster = TestCluster.started(1, { maxSessions: 50 });
     const results: { ok: boolean; code?: number }[] = [];
     const clients = Array.from({ length: 60 }, () => new TestClient(testCluster).open(1));
     for (let n = 0; n < 10; n += 1) testCluster.replica(1).engine?.openSession(4000, (result) => results.push(result));
@@ -104,20 +91,18 @@ describe('overload', () => {
     // Open requests that their clients abandoned do not count towards the session limit.
     clients[0]?.do({ type: 'close' });
     for (let n = 0; n < 20; n += 1) new TestClient(testCluster).open(1).disconnect();
-    const late = new TestClient(testCluster).open(1);
-    testCluster.clock.until(() => late.sessionId > 0);
+    new TestClient(testCluster).opened(1);
     testCluster.replica(1).engine?.openSession(4000, (result) => results.push(result));
     expect(results[10]).toMatchObject({ ok: false, code: ErrorCode.THROTTLEDOP });
     testCluster.assertHealthy();
   });
 
   test('S58 limits the number of abandoned session starts while there is no leader, and serves clients once a leader is elected', () => {
-    const testCluster = cluster(3, { maxSessions: 100 });
+    const testCluster = TestCluster.started(3, { maxSessions: 100 });
     const leader = testCluster.leader?.id ?? 0;
     const [one, other] = testCluster.replicas.map(({ id }) => id).filter((id) => id !== leader);
     if (one === undefined || other === undefined) throw new Error('three replicas');
-    const known = new TestClient(testCluster).open(one);
-    testCluster.clock.until(() => known.sessionId > 0);
+    const known = new TestClient(testCluster).opened(one);
     known.disconnect();
     for (const { id } of testCluster.replicas) if (id !== one) testCluster.partition(one, id);
     testCluster.clock.run(1_000);
@@ -140,7 +125,7 @@ describe('overload', () => {
   });
 
   test('an oversized write consumes its sequence number, so the next write succeeds', () => {
-    const testCluster = cluster(1, { maxDataBytes: 1000, maxMultiParts: 2 });
+    const testCluster = TestCluster.started(1, { maxDataBytes: 1000, maxMultiParts: 2 });
     const client = new TestClient(testCluster).open(1);
     const tooLarge = client.add(create('/a', data(1001)));
     const tooMany = client.add({ type: 'multi', parts: ['/x', '/y', '/z'].map((path) => ({ type: 'delete', path, version: null })) });
@@ -163,9 +148,8 @@ describe('session lifecycle', () => {
     ['that was rejected', 2],
     ['that comes second', 1],
   ])('after a close %s, the stream still ends when a unary call closes the session', (_, sequence) => {
-    const testCluster = cluster(1);
-    const client = new TestClient(testCluster).open(1);
-    testCluster.clock.until(() => client.sessionId !== 0);
+    const testCluster = TestCluster.started(1);
+    const client = new TestClient(testCluster).opened(1);
     const close: Operation = { type: 'close' };
     const { sessionId, secret: sessionSecret } = client;
     if (sequence === 2) expect(client.do(close, { sequence }).code).toBe(ErrorCode.GAP);
@@ -177,7 +161,7 @@ describe('session lifecycle', () => {
   });
 
   test('splits a mass expiry into bounded entries and expires every session', () => {
-    const testCluster = cluster(3);
+    const testCluster = TestCluster.started(3);
     const leader = testCluster.leader?.id ?? 0;
     const watcher = new TestClient(testCluster).open(leader, 40_000);
     watcher.do(create('/e'));
@@ -207,7 +191,7 @@ describe('session lifecycle', () => {
   });
 
   test('a replica that was paused longer than the timeout expires none of its sessions', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host, 4000);
     expect(client.do(create('/held', '', 'ephemeral')).code).toBe(0);
@@ -222,8 +206,8 @@ describe('session lifecycle', () => {
   });
 
   test('a paused leader expires no sessions when it resumes, whether or not it is still the leader', () => {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
     const [host = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host, 4000);
     expect(client.do(create('/held', '', 'ephemeral')).code).toBe(0);
@@ -240,8 +224,8 @@ describe('session lifecycle', () => {
     'a deposed leader never confirms a session after another client could have taken its lock (seed %d)',
     (seed) => {
       const timeoutMs = 4000;
-      const testCluster = cluster(3, {}, seed);
-      const old = leaderOf(testCluster);
+      const testCluster = TestCluster.started(3, {}, seed);
+      const old = testCluster.untilLeader();
       const [other = 0] = followersOf(testCluster);
       const holder = new TestClient(testCluster).open(old, timeoutMs);
       expect(holder.do(create('/lock', '', 'ephemeral')).code).toBe(0);
@@ -272,7 +256,7 @@ describe('session lifecycle', () => {
   );
 
   test('a learner treats a silent leader as lost', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [learner = 0] = followersOf(testCluster);
     testCluster.replica(learner).crash();
     // Create a replica that has an empty data directory, and make it use the existing cluster's clock.
@@ -297,7 +281,7 @@ describe('session lifecycle', () => {
   });
 
   test('an abandoned attach does not take the session from its new connection', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [cutReplica = 0, other = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(cutReplica, 10_000);
     expect(client.do(create('/a')).code).toBe(0);
@@ -317,7 +301,7 @@ describe('session lifecycle', () => {
   });
 
   test('rejects a read at a zxid that the cluster has not reached, without blocking later requests', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host);
     expect(client.do(create('/a')).code).toBe(0);
@@ -334,7 +318,7 @@ describe('session lifecycle', () => {
     ]);
     expect(client.received.slice(-4)).toEqual([never, linearizable, write, read].map((id) => `answer ${id}`));
     // A read waits for a zxid that the cluster has reached but this replica has not.
-    const elsewhere = new TestClient(testCluster).open(leaderOf(testCluster));
+    const elsewhere = new TestClient(testCluster).open(testCluster.untilLeader());
     const { zxid } = elsewhere.do(create('/c'));
     expect(client.do({ type: 'exists', path: '/c', watch: false }, { minZxid: zxid }).code).toBe(0);
     const unary: Uint8Array[] = [];
@@ -350,7 +334,7 @@ describe('session lifecycle', () => {
 
 describe('read-only mode', () => {
   test('a partitioned replica serves read-only clients, rejects their writes, and disconnects them when a leader returns', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0, other = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host, 10_000);
     expect(client.do(create('/a', 'one')).code).toBe(0);
@@ -392,7 +376,7 @@ describe('read-only mode', () => {
   });
 
   test('read-only mode is not offered to a client that has a wrong secret or has seen a newer zxid', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host, 10_000);
     expect(client.do(create('/a')).code).toBe(0);
@@ -409,9 +393,9 @@ describe('read-only mode', () => {
   });
 
   test('read-only mode is not entered during a short period without a leader', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0] = followersOf(testCluster);
-    testCluster.replica(leaderOf(testCluster)).crash();
+    testCluster.replica(testCluster.untilLeader()).crash();
     const client = new TestClient(testCluster).open(host, 10_000, true);
     testCluster.clock.until(() => client.received.includes('started'));
     expect(client.readOnly).toBe(false);
@@ -432,7 +416,7 @@ describe('identities', () => {
   const ann = 'ann:D8uY9TvK7PUbiRmD67WK0RdbHyE=';
 
   test('addAuth consumes a sequence number, applies to later requests, and follows the session to another replica', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0, other = 0] = followersOf(testCluster);
     const client = new TestClient(testCluster).open(host);
     const ids = [create('/a'), addAuth('ann:secret'), { type: 'whoAmI' } as const, create('/b')].map((operation) => client.add(operation));
@@ -453,7 +437,7 @@ describe('identities', () => {
   });
 
   test('without a leader, addAuth applies to the connection in request order, and is rejected if it has a sequence number', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const [host = 0] = followersOf(testCluster);
     const owner = new TestClient(testCluster).open(host);
     expect(owner.do(addAuth('ann:secret')).code).toBe(0);
@@ -487,7 +471,7 @@ describe('identities', () => {
   });
 
   test('denies an operation to a session that lacks the required identity', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(1);
     expect(client.do(addAuth('ann:secret')).code).toBe(0);
     expect(client.do(create('/mine')).code).toBe(0);
@@ -504,7 +488,7 @@ describe('identities', () => {
 
   test('a session loses superuser status when it attaches to a replica with a different superuser', () => {
     const superuserDigest = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=';
-    const testCluster = cluster(3, { superuserDigest });
+    const testCluster = TestCluster.started(3, { superuserDigest });
     const client = new TestClient(testCluster).open(1);
     expect(client.do(addAuth('super:test')).code).toBe(0);
     expect(client.do(create('/mine')).code).toBe(0);
@@ -532,7 +516,7 @@ describe('identities', () => {
     ['another scheme', addAuth('ann:secret', 'sasl')],
     ['no user', addAuth('secret')],
   ])('a rejected credential (%s) is answered in order and ends the stream, but not the session', (_name, refused) => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(1);
     const before = client.add(create('/a'));
     const bad = client.add(refused);
@@ -549,7 +533,7 @@ describe('identities', () => {
 test.each([true, false])(
   'SESSIONMOVED is caused by another live connection, not by an abandoned attach (replica knows it was abandoned: %s)',
   (isKnown) => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const leader = testCluster.leader?.id ?? 0;
     const [slow, other] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
     const client = new TestClient(testCluster).open(other);

@@ -255,9 +255,7 @@ test.each([true, false])('no crash or change of settings after an initialization
 });
 
 test('an existing open cluster stays open when its replicas get TLS', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   for (const replica of cluster.replicas) {
     replica.crash();
     replica.overrides = SECURE;
@@ -283,9 +281,7 @@ test.each([
   [[1, 2], ['"withData":"3","empty":"1, 2"']],
   [[1], []],
 ])('if replicas %j of three have lost their data and there is no leader, the log names the cause only if it is final', (lost, expected) => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   for (const replica of cluster.replicas) replica.crash();
   for (const id of lost) cluster.replaced(cluster.replica(id)).start();
   cluster.replica(3).start();

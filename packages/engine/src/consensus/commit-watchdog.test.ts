@@ -2,9 +2,7 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 function started(size = 3): { cluster: TestCluster; leader: number; client: TestClient } {
-  const cluster = new TestCluster(size, { sessionTimeoutMsMax: 400_000 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(size, { sessionTimeoutMsMax: 400_000 });
   const leader = cluster.leader?.id ?? 0;
   const client = new TestClient(cluster).open((leader % size) + 1, 400_000);
   expect(client.do(create('/before')).code).toBe(0);

@@ -1,9 +1,7 @@
 import { TestCluster } from '../testing/test-cluster';
 
 test('a replica counts a leader change only if it knew an earlier leader', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const changes = (): number[] => cluster.replicas.map(({ leaderChanges }) => leaderChanges);
   expect(changes()).toEqual([0, 0, 0]);
   const old = cluster.leader;

@@ -3,9 +3,7 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 function cluster(): { testCluster: TestCluster; leader: number; others: number[] } {
-  const testCluster = new TestCluster(3);
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(3);
   const leader = testCluster.leader?.id ?? 0;
   return { testCluster, leader, others: testCluster.replicas.map(({ id }) => id).filter((id) => id !== leader) };
 }

@@ -3,16 +3,12 @@ import { TestCluster } from '../testing/test-cluster';
 
 /** Starts a cluster with the preference that `preferredOf` derives from the first leader's followers. */
 function preferring(preferredOf: (followers: number[]) => number[]) {
-  const probe = new TestCluster(3);
-  probe.start();
-  probe.untilReady();
+  const probe = TestCluster.started(3);
   const first = probe.leader?.id ?? 0;
   const followers = [1, 2, 3].filter((id) => id !== first);
   const preferredLeaders = preferredOf(followers);
   // The same seed elects the same first leader.
-  const cluster = new TestCluster(3, { preferredLeaders });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { preferredLeaders });
   expect(cluster.leader?.id).toBe(first);
   return { cluster, first, followers, best: preferredLeaders[0] ?? 0 };
 }

@@ -2,13 +2,6 @@ import type { PeerStatus } from '../ports';
 import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { statusByLineage } from './lineage';
 
-function started(seed: number): TestCluster {
-  const cluster = new TestCluster(3, {}, seed);
-  cluster.start();
-  cluster.untilReady();
-  return cluster;
-}
-
 /** Returns the status that `server` assigns to `dialer` without looking up its address, or null if it needs the lookup. */
 function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus | null {
   let status: PeerStatus | null = null;
@@ -23,20 +16,20 @@ function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus 
 }
 
 test('a replica of another cluster with the same members is rejected', () => {
-  const own = started(1);
-  const other = started(2);
+  const own = TestCluster.started(3, {}, 1);
+  const other = TestCluster.started(3, {}, 2);
   expect(statusAt(own.replica(1), other.replica(2))).toBe('foreign');
   expect(statusAt(own.replica(1), own.replica(2))).toBeNull();
 });
 
 test('a replica that has just restarted and has not applied its cluster ID rejects another cluster too', () => {
-  const own = started(1);
+  const own = TestCluster.started(3, {}, 1);
   const replica = own.replica(1);
   replica.crash();
   replica.start();
   own.clock.until(() => replica.engine?.clusterIdentity !== undefined);
   expect(replica.engine?.clusterIdentity?.clusterUuid).toBe('');
-  expect(statusAt(replica, started(2).replica(2))).toBe('foreign');
+  expect(statusAt(replica, TestCluster.started(3, {}, 2).replica(2))).toBe('foreign');
   expect(statusAt(replica, own.replica(2))).toBeNull();
 });
 

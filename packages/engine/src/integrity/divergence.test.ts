@@ -14,14 +14,6 @@ const silent = {
   onBookmark: () => undefined,
 };
 
-function cluster(size: number, overrides = {}): TestCluster {
-  const testCluster = new TestCluster(size, overrides);
-  testCluster.start();
-  testCluster.untilReady();
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster;
-}
-
 function write(client: TestClient, path: string): void {
   const ids: number[] = [];
   for (let n = 0; n < WRITES; n += 1) {
@@ -54,14 +46,12 @@ test.each([
   ['from the leader, if its log does not reach back far enough', { snapshotEveryEntries: 300, logKeepEntries: 10 }, false],
   ['from its whole log', {}, true],
 ])('P11: a diverged follower stops serving, exits and is rebuilt %s', (_, overrides, keepsVote) => {
-  const testCluster = cluster(3, overrides);
+  const testCluster = TestCluster.started(3, overrides);
   const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (wrong === undefined) throw new Error('no follower');
-  const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
-  testCluster.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).opened(leaderOf(testCluster).id);
   write(writer, '/before-');
-  const reader = new TestClient(testCluster).open(wrong.id);
-  testCluster.clock.until(() => reader.sessionId > 0);
+  const reader = new TestClient(testCluster).opened(wrong.id);
   corrupt(wrong);
   write(writer, '/after-');
   testCluster.clock.until(() => wrong.fatal.length > 0);
@@ -87,7 +77,7 @@ test.each([
 });
 
 test('P11: a replica discards its buffered output when it detects divergence', () => {
-  const testCluster = cluster(3);
+  const testCluster = TestCluster.started(3);
   const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (wrong === undefined) throw new Error('no follower');
   const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
@@ -116,10 +106,9 @@ test('P11: a replica discards its buffered output when it detects divergence', (
 });
 
 test('P11: a diverged replica does not send the buffered output of a stream that has ended', () => {
-  const testCluster = cluster(3);
+  const testCluster = TestCluster.started(3);
   const wrong = leaderOf(testCluster);
-  const reader = new TestClient(testCluster).open(wrong.id);
-  testCluster.clock.until(() => reader.sessionId > 0);
+  const reader = new TestClient(testCluster).opened(wrong.id);
   reader.add({ type: 'exists', path: '/', watch: false });
   reader.flush();
   // The replica no longer hosts this connection, so the divergence does not discard its output.
@@ -130,11 +119,10 @@ test('P11: a diverged replica does not send the buffered output of a stream that
 });
 
 test('P11: a diverged leader transfers leadership before it exits, and is rebuilt', () => {
-  const testCluster = cluster(3);
+  const testCluster = TestCluster.started(3);
   const wrong = leaderOf(testCluster);
   const elsewhere = testCluster.replicas.find((replica) => replica !== wrong)?.id ?? 0;
-  const writer = new TestClient(testCluster).open(elsewhere);
-  testCluster.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).opened(elsewhere);
   // Open a connection whose session has not started yet.
   const ended: number[] = [];
   const builder = new SessionRequestBuilder();
@@ -177,12 +165,11 @@ test.each([
   ['follower', 'a confirmed snapshot', { snapshotEveryEntries: 500, logKeepEntries: 0 }],
   ['leader', 'a confirmed snapshot', { snapshotEveryEntries: 500, logKeepEntries: 0 }],
 ])('P11: a tie between two replicas is reported, and the wrong %s exits after replaying from %s', (role, _, overrides) => {
-  const testCluster = cluster(2, overrides);
+  const testCluster = TestCluster.started(2, overrides);
   const wrong = testCluster.replicas.find((replica) => (replica === testCluster.leader) === (role === 'leader'));
   const correct = testCluster.replicas.find((replica) => replica !== wrong);
   if (wrong === undefined || correct === undefined) throw new Error('no replica');
-  const writer = new TestClient(testCluster).open(correct.id);
-  testCluster.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).opened(correct.id);
   write(writer, '/before-');
   testCluster.clock.run(1_000);
   // A replica that is corrupted at a zxid on which both have agreed finds its own fault, so there would be no tie.
@@ -204,12 +191,11 @@ test.each([
 });
 
 test('P11: a leader whose digest differs from that of the only other running replica sends no snapshot to the third replica', () => {
-  const testCluster = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
+  const testCluster = TestCluster.started(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
   const wrong = leaderOf(testCluster);
   const [lagging, correct] = testCluster.replicas.filter((replica) => replica !== wrong);
   if (lagging === undefined || correct === undefined) throw new Error('no followers');
-  const writer = new TestClient(testCluster).open(correct.id);
-  testCluster.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).opened(correct.id);
   lagging.crash();
   corrupt(wrong);
   write(writer, '/disputed-');
@@ -227,7 +213,7 @@ test.each([
   ['believes the leader', true],
   ['ignores a process that is not a member', false],
 ])('P11: a follower %s if it announces that a majority has another digest', (_, isLeader) => {
-  const testCluster = cluster(3);
+  const testCluster = TestCluster.started(3);
   const leader = leaderOf(testCluster);
   const follower = testCluster.replicas.find((replica) => replica !== leader);
   if (!follower?.engine) throw new Error('no follower');

@@ -20,9 +20,7 @@ class Three {
   private readonly client: TestClient;
 
   constructor(overrides: Partial<EngineOptions> = {}) {
-    const cluster = new TestCluster(3, { snapshotEveryEntries: EVERY, logKeepEntries: 1, superuserX509: 'CN=root', ...overrides });
-    cluster.start();
-    cluster.untilReady();
+    const cluster = TestCluster.started(3, { snapshotEveryEntries: EVERY, logKeepEntries: 1, superuserX509: 'CN=root', ...overrides });
     const { leader } = cluster;
     const [second, third] = cluster.replicas.filter((replica) => replica !== leader);
     if (leader === undefined || second === undefined || third === undefined) throw new Error('no leader');
@@ -133,9 +131,7 @@ test.each([
 });
 
 test('P11: one corrupted replica of two voters repairs itself, although no majority can outvote it', () => {
-  const cluster = new TestCluster(2, {});
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(2, {});
   const client = new TestClient(cluster).open(1, 40_000);
   expect(client.do(create('/k', 'right')).code).toBe(0);
   const wrong = cluster.replica(2);

@@ -66,9 +66,7 @@ const kinds: readonly (readonly [string, (replica: TestReplica) => void])[] = [
 ];
 
 test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and converges', (_, damage) => {
-  const cluster = new TestCluster(3, { snapshotEveryEntries: 25, logKeepEntries: 10, blockBytesMax: 4096 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { snapshotEveryEntries: 25, logKeepEntries: 10, blockBytesMax: 4096 });
   const client = new TestClient(cluster).open(cluster.leader?.id ?? 1);
   const victim = cluster.replicas.find((replica) => replica !== cluster.leader);
   if (victim === undefined) throw new Error('nobody follows');

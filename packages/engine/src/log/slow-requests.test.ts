@@ -6,9 +6,7 @@ import { BlockTimes } from './block-times';
 const SLOW_MS = 100;
 
 function running(): { readonly cluster: TestCluster; readonly client: TestClient; readonly follower: TestCluster['replicas'][number] } {
-  const cluster = new TestCluster(3, { slowRequestMs: SLOW_MS });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { slowRequestMs: SLOW_MS });
   const follower = cluster.replicas.find((replica) => replica !== cluster.leader);
   if (follower === undefined) throw new Error('no follower');
   const client = new TestClient(cluster).open(follower.id);

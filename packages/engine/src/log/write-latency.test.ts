@@ -7,9 +7,7 @@ const QUIET_MS = 60_000;
 const WRITE_MS_MAX = 50;
 
 function running(): { readonly cluster: TestCluster; readonly replica: TestReplica; readonly client: TestClient } {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   cluster.clock.run(QUIET_MS);
   return { cluster, replica: cluster.replica(1), client: new TestClient(cluster) };
 }

@@ -23,9 +23,7 @@ test('logs once when a soft limit is exceeded and once when it no longer is', ()
 });
 
 test('the status of every replica counts the soft limits that are exceeded', () => {
-  const cluster = new TestCluster(3, {});
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, {});
   const client = new TestClient(cluster).open(1);
   client.do(create('/a'));
   client.do({ type: 'setQuota', path: '/a', quota: { countHard: -1, countSoft: 1, bytesHard: -1, bytesSoft: -1 } });

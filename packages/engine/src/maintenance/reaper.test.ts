@@ -5,15 +5,7 @@ import { TestCluster } from '../testing/test-cluster';
 const YEAR_MS = 365 * 86_400_000;
 
 function cluster(overrides = {}): TestCluster {
-  const testCluster = new TestCluster(3, { reapIntervalMs: 1000, sessionTimeoutMsMax: 1_000_000, ...overrides });
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
-function leaderOf(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
+  return TestCluster.started(3, { reapIntervalMs: 1000, sessionTimeoutMsMax: 1_000_000, ...overrides });
 }
 
 function ttl(path: string, ttlMs: number): Operation {
@@ -106,12 +98,12 @@ test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms dele
   const testCluster = cluster();
   const client = new TestClient(testCluster).open(1, 1_000_000);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
-  const old = testCluster.replica(leaderOf(testCluster));
+  const old = testCluster.replica(testCluster.untilLeader());
   for (const replica of testCluster.replicas) if (replica !== old) replica.wallOffsetMs = offsetMs;
   old.crash();
   old.start();
   testCluster.clock.until(() => testCluster.leader !== undefined && testCluster.leader !== old);
-  const elsewhere = new TestClient(testCluster).open(leaderOf(testCluster), 1_000_000);
+  const elsewhere = new TestClient(testCluster).open(testCluster.untilLeader(), 1_000_000);
   testCluster.clock.run(40_000);
   expect(exists(elsewhere, '/a')).toBe(true);
   // The znode still expires after the clocks are corrected.
@@ -123,7 +115,7 @@ test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms dele
 
 test("a deposed leader's proposed deletions are not applied", () => {
   const testCluster = cluster({ reapIntervalMs: 200 });
-  const old = leaderOf(testCluster);
+  const old = testCluster.untilLeader();
   const other = testCluster.replicas.find(({ id }) => id !== old)?.id ?? 0;
   const client = new TestClient(testCluster).open(other, 1_000_000);
   expect(client.do(ttl('/a', 2_000)).code).toBe(0);

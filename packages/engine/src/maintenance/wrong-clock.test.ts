@@ -12,9 +12,7 @@ class Scenario {
   readonly cluster: TestCluster;
 
   constructor(size: number) {
-    this.cluster = new TestCluster(size, { reapIntervalMs: 1_000, superuserX509: ROOT, snapshotEveryEntries: 5 });
-    this.cluster.start();
-    this.cluster.untilReady();
+    this.cluster = TestCluster.started(size, { reapIntervalMs: 1_000, superuserX509: ROOT, snapshotEveryEntries: 5 });
   }
 
   get leader(): TestReplica {
@@ -155,9 +153,7 @@ describe('with exact clocks', () => {
   }
 
   test('a leader that applied the last block 40 s late logs no correction', () => {
-    const cluster = new TestCluster(3);
-    cluster.start();
-    cluster.untilReady();
+    const cluster = TestCluster.started(3);
     const leader = cluster.leader?.id ?? 0;
     const followers = cluster.replicas.filter(({ id }) => id !== leader);
     new TestClient(cluster).open(leader, 40_000).do(create('/before'));

@@ -17,9 +17,7 @@ function change(testCluster: TestCluster, edit: (members: readonly Member[]) => 
 }
 
 function cluster(): { testCluster: TestCluster; out: TestReplica; client: TestClient } {
-  const testCluster = new TestCluster(3);
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(3);
   const out = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (out === undefined) throw new Error('no follower');
   const client = new TestClient(testCluster).open(out.id);

@@ -30,9 +30,7 @@ function restart(cluster: TestCluster, replica: TestReplica, featureLevel: numbe
 const levels = (cluster: TestCluster) => cluster.replicas.map(({ engine }) => engine?.status().featureLevel);
 
 test('a new cluster is raised to the highest feature level before the first write', () => {
-  const cluster = new TestCluster(3, { featureLevel: NEXT });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { featureLevel: NEXT });
   // The entry that sets the feature level precedes every client write in the log.
   expect(new TestClient(cluster).open(1).do(create('/a')).code).toBe(0);
   cluster.untilConverged();

@@ -3,18 +3,6 @@ import type { UnaryCall, WatchCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
-function cluster(size = 3): TestCluster {
-  const testCluster = new TestCluster(size);
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
-function leaderOf(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
-}
-
 interface ReadResponse {
   code: number;
   retryAfterMs: number;
@@ -64,7 +52,7 @@ function watch(testCluster: TestCluster, replica: number, options: Partial<Watch
 
 /** Updates /a until it reaches this version, on all replicas except `replica`. */
 function writeBehind(testCluster: TestCluster, replica: number, version: number): void {
-  const other = leaderOf(testCluster) === replica ? (replica % 3) + 1 : leaderOf(testCluster);
+  const other = testCluster.untilLeader() === replica ? (replica % 3) + 1 : testCluster.untilLeader();
   const client = new TestClient(testCluster).open(other);
   client.do(create('/a'));
   for (let n = 0; n < version; n += 1) client.do({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });
@@ -72,8 +60,8 @@ function writeBehind(testCluster: TestCluster, replica: number, version: number)
 
 describe('S64 a replica that has just started', () => {
   function restarted(): { testCluster: TestCluster; late: number } {
-    const testCluster = cluster();
-    const late = (leaderOf(testCluster) % 3) + 1;
+    const testCluster = TestCluster.started();
+    const late = (testCluster.untilLeader() % 3) + 1;
     // An idle replica records its commit index, so that it applies the feature level by itself after the restart.
     testCluster.clock.run(3_000);
     testCluster.replica(late).kill();
@@ -114,8 +102,8 @@ describe('S64 a replica that has just started', () => {
 
 test('S64 a paused follower or leader does not serve its stale state on resuming', () => {
   for (const leads of [false, true]) {
-    const testCluster = cluster();
-    const leader = leaderOf(testCluster);
+    const testCluster = TestCluster.started();
+    const leader = testCluster.untilLeader();
     const still = leads ? leader : (leader % 3) + 1;
     testCluster.replica(still).pause();
     if (leads)
@@ -134,8 +122,8 @@ test('S64 a paused follower or leader does not serve its stale state on resuming
 });
 
 test('a replica whose peers are down serves only stale reads once its lease has ended', () => {
-  const testCluster = cluster();
-  const cut = (leaderOf(testCluster) % 3) + 1;
+  const testCluster = TestCluster.started();
+  const cut = (testCluster.untilLeader() % 3) + 1;
   const client = new TestClient(testCluster).open(cut);
   client.do(create('/a'));
   const session = { sessionId: client.sessionId, sessionSecret: client.secret };
@@ -158,8 +146,8 @@ test('a replica whose peers are down serves only stale reads once its lease has 
 });
 
 test("P4: a session's unary reads never go back in time across replicas, with or without a zxid", () => {
-  const testCluster = cluster();
-  const leader = leaderOf(testCluster);
+  const testCluster = TestCluster.started();
+  const leader = testCluster.untilLeader();
   const behind = (leader % 3) + 1;
   const client = new TestClient(testCluster).open(leader);
   client.do(create('/a'));
@@ -188,7 +176,7 @@ test("P4: a session's unary reads never go back in time across replicas, with or
 
 describe('an idle Watch stream', () => {
   test('receives bookmarks at the requested interval, within limits', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     testCluster.clock.run(2_000);
     const gaps = [0, 1, 2_000, 1_000_000].map((bookmarkIntervalMs) => {
       const { atMs } = watch(testCluster, 1, { bookmarkIntervalMs });
@@ -199,8 +187,8 @@ describe('an idle Watch stream', () => {
   });
 
   test('an idle stream on a partitioned replica ends without further bookmarks, and resumes from its cursor', () => {
-    const testCluster = cluster();
-    const cut = (leaderOf(testCluster) % 3) + 1;
+    const testCluster = TestCluster.started();
+    const cut = (testCluster.untilLeader() % 3) + 1;
     const watched = watch(testCluster, cut, { bookmarkIntervalMs: 500 });
     const readOnly = watch(testCluster, cut, { bookmarkIntervalMs: 500, allowReadOnly: true });
     testCluster.clock.run(3_000);
@@ -215,9 +203,7 @@ describe('an idle Watch stream', () => {
 });
 
 test('a leader serves local reads with the shortest election timeout', () => {
-  const cluster = new TestCluster(3, { heartbeatIntervalMs: 5, electionTimeoutMsMin: 20, electionTimeoutMsMax: 20 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { heartbeatIntervalMs: 5, electionTimeoutMsMin: 20, electionTimeoutMsMax: 20 });
   const readiness = Array.from({ length: 20 }, () => {
     cluster.clock.run(7);
     return cluster.replicas.every(({ engine }) => engine?.status().ready);

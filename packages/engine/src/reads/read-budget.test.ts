@@ -28,9 +28,7 @@ beforeEach(() => {
 
 /** Creates a cluster with a znode that has many children. `peak` records the maximum number of slow reads in one tick. */
 function withMany(): { cluster: TestCluster; leader: number; slow: Operation; peak: { reads: number }; zxid: number } {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const leader = cluster.leader?.id ?? 0;
   const owner = new TestClient(cluster).open(leader, TIMEOUT_MS);
   const { zxid } = owner.do(create('/many'));

@@ -18,9 +18,7 @@ import { TestCluster } from '../testing/test-cluster';
 const NO_BYTES = new Uint8Array(0);
 
 function started(): { cluster: TestCluster; writer: TestClient } {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   return { cluster, writer: new TestClient(cluster).open(cluster.leader?.id ?? 0, 40_000) };
 }
 

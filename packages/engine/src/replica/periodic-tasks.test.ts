@@ -3,9 +3,7 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 function idleCluster(options = {}) {
-  const cluster = new TestCluster(3, options, 1);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, options, 1);
   cluster.clock.run(5_000);
   return { cluster, leader: cluster.leader?.id ?? 0 };
 }

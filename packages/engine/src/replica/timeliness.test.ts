@@ -229,9 +229,7 @@ test.each<[string, number[]]>([
   ['two of the four remaining disks are slow', [1, 1_000, 1, 1_000]],
   ['the four remaining disks differ', [200, 1_500, 700, 1_000]],
 ])('a leader is elected within a few syncs if %s', (_, syncsMs) => {
-  const testCluster = new TestCluster(syncsMs.length + 1, {});
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(syncsMs.length + 1, {});
   const { leader } = testCluster;
   const survivors = testCluster.replicas.filter((replica) => replica !== leader);
   for (const [at, replica] of survivors.entries()) replica.syncMs = syncsMs[at] ?? 0;

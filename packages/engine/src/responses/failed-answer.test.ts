@@ -3,9 +3,7 @@ import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 function session(): TestClient {
-  const cluster = new TestCluster(1, { maxDataBytes: 600_000, maxPathBytes: 100, maxMultiParts: 3 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1, { maxDataBytes: 600_000, maxPathBytes: 100, maxMultiParts: 3 });
   const client = new TestClient(cluster).open(1);
   for (const path of ['/a', '/a/b']) client.do(create(path));
   return client;

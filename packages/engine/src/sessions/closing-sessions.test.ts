@@ -6,9 +6,7 @@ import { TestCluster } from '../testing/test-cluster';
 const TIMEOUT_MS = 6_000;
 
 function setUp(ownsLock = true) {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const leader = cluster.leader?.id ?? 0;
   const [host = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader);
   const holder = new TestClient(cluster).open(host, TIMEOUT_MS);

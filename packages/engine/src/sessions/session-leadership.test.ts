@@ -1,16 +1,8 @@
 import { ErrorCode } from '@grove/wire';
-import type { EngineOptions } from '../options';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
-
-function started(options: Partial<EngineOptions> = {}): TestCluster {
-  const cluster = new TestCluster(3, options);
-  cluster.start();
-  cluster.untilReady();
-  return cluster;
-}
 
 function leaderOf(cluster: TestCluster): number {
   cluster.clock.until(() => cluster.leader !== undefined, 60_000);
@@ -35,7 +27,7 @@ test.each([
   ['default', {}],
   ['long', { heartbeatIntervalMs: 3_000, electionTimeoutMsMin: 9_000, electionTimeoutMsMax: 9_000 }],
 ])('P12 a leader confirms sessions only while a quorum responds, with %s election timeouts', (_name, options) => {
-  const cluster = started(options);
+  const cluster = TestCluster.started(3, options);
   const leader = leaderOf(cluster);
   const client = holder(cluster, leader, '/lock');
   const pingFor = (durationMs: number): void => {
@@ -55,7 +47,7 @@ test.each([
   [500, 4],
   [600, 3],
 ])('P12 an isolated leader that keeps pausing for %i ms confirms no session, and steps down', (pauseMs, pausesUntilDisconnect) => {
-  const cluster = started();
+  const cluster = TestCluster.started();
   const leader = cluster.replica(leaderOf(cluster));
   const client = holder(cluster, leader.id, '/lock');
   cluster.clock.run(200);
@@ -95,9 +87,7 @@ test.each([
   ['one follower of three voters', 3, true],
 ])('P12 a leader that reaches only %s confirms its sessions only if the two are a quorum', (_name, replicas, isConfirmed) => {
   // The leader does not step down during the whole test.
-  const cluster = new TestCluster(replicas, { electionTimeoutMsMin: 9_000, electionTimeoutMsMax: 9_000, heartbeatIntervalMs: 100 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(replicas, { electionTimeoutMsMin: 9_000, electionTimeoutMsMax: 9_000, heartbeatIntervalMs: 100 });
   const leader = leaderOf(cluster);
   const follower = (leader % replicas) + 1;
   const client = holder(cluster, follower, '/lock');
@@ -113,7 +103,7 @@ describe('repeated elections', () => {
   test.each(Object.entries(leaderChanges))(
     'a dead session expires, and a live one stays, if every leader %s within a second',
     (_name, change) => {
-      const cluster = started();
+      const cluster = TestCluster.started();
       holder(cluster, 1, '/dead').disconnect();
       const live = holder(cluster, 1, '/live');
       const diedAtMs = cluster.clock.nowMs;
@@ -134,7 +124,7 @@ describe('repeated elections', () => {
 });
 
 test('P12 a session that was listed as silent gets a full timeout from its next confirmation, also under the next leader', () => {
-  const cluster = started();
+  const cluster = TestCluster.started();
   const client = holder(cluster, 1, '/lock');
   leaderChanges['stalls']?.(cluster, leaderOf(cluster));
   cluster.clock.run(TIMEOUT_MS - 1_000);
@@ -151,7 +141,7 @@ test('P12 a session that was listed as silent gets a full timeout from its next 
 });
 
 test('time without a leader does not count towards the timeout of a silent session', () => {
-  const cluster = started();
+  const cluster = TestCluster.started();
   const client = holder(cluster, 1, '/lock');
   leaderChanges['stalls']?.(cluster, leaderOf(cluster));
   cluster.clock.run(1_000);

@@ -11,9 +11,7 @@ let follower: number;
 beforeEach(() => start());
 
 function start(options: Partial<EngineOptions> = {}): void {
-  cluster = new TestCluster(3, options);
-  cluster.start();
-  cluster.untilReady();
+  cluster = TestCluster.started(3, options);
   leader = cluster.leader?.id ?? 0;
   follower = leader === 1 ? 2 : 1;
 }

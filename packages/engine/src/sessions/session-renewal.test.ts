@@ -6,9 +6,7 @@ const TIMEOUT_MS = 4_000;
 
 test('S34 an expired session is not confirmed even if its replica has not applied the expiry (etcd 20615)', () => {
   // The replica would otherwise disconnect its clients first.
-  const cluster = new TestCluster(3, { lagMsMax: 60_000 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { lagMsMax: 60_000 });
   const leader = cluster.leader?.id ?? 0;
   const host = leader === 1 ? 2 : 1;
   const client = new TestClient(cluster).open(host, TIMEOUT_MS);
@@ -50,9 +48,7 @@ test('S34 an expired session is not confirmed even if its replica has not applie
 
 test('S34 a session connected to the leader is not confirmed while its expiry entry is uncommitted', () => {
   // With two voters, the leader is not replaced for failing to commit the entry.
-  const cluster = new TestCluster(2);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(2);
   const leader = cluster.leader?.id ?? 0;
   const client = new TestClient(cluster).open(leader, TIMEOUT_MS);
   const neighbour = new TestClient(cluster).open(leader, TIMEOUT_MS);
@@ -85,9 +81,7 @@ test.each([
   ['follower', 'after'],
   ['follower', 'long before'],
 ])('a %s does not wait for the next report if its client sends a request %s output is held', (role, order) => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const host = cluster.replicas.find((replica) => (replica === cluster.leader) === (role === 'leader'));
   const client = new TestClient(cluster);
   const stream = host?.engine?.openStream({ send: (frame) => client.see(frame), backlogBytes: () => 0, end: () => undefined });

@@ -32,9 +32,7 @@ function ofFormat(format: number, { snapshots }: TestReplica): () => void {
 }
 
 function compacted(size: number): { readonly cluster: TestCluster; readonly write: (count: number) => void } {
-  const cluster = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
   let [client, written] = [new TestClient(cluster), 0];
   const write = (count: number): void => {
     client = new TestClient(cluster).open(cluster.leader?.id ?? 0, 40_000);

@@ -114,9 +114,7 @@ test('under disk pressure, keeps only one snapshot, and takes a new one if that 
 });
 
 test('deletions shrink the log and the snapshots under disk pressure', () => {
-  const cluster = new TestCluster(1, { diskReserveBytes: 100 * MIB, logKeepEntries: 1 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1, { diskReserveBytes: 100 * MIB, logKeepEntries: 1 });
   const replica = cluster.replica(1);
   const client = new TestClient(cluster).open(1, 40_000);
   const bytes = (): number => [...replica.log.dump(), ...replica.snapshots.dump()].reduce((sum, { value }) => sum + value.length, 0);

@@ -41,9 +41,7 @@ function numberOf({ result }: TestAnswer): number {
 }
 
 function written(options = {}): { cluster: TestCluster; client: TestClient } {
-  const cluster = new TestCluster(3, options);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, options);
   const client = new TestClient(cluster).open(1, 40_000);
   for (let n = 0; n < 60; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
   return { cluster, client };

@@ -4,9 +4,7 @@ import { TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Creates a cluster whose logs were compacted, so that the state cannot be rebuilt without a snapshot. */
 function compacted(size: number): TestCluster {
-  const cluster = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
   const client = new TestClient(cluster).open(1, 40_000);
   for (let n = 0; n < 60; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
   cluster.untilConverged();

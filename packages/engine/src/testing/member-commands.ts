@@ -37,9 +37,7 @@ export function requestChange(replica: TestReplica, of: Partial<MembershipChange
 }
 
 export function cluster(size = 3): { testCluster: TestCluster; leader: TestReplica; follower: TestReplica; other: TestReplica } {
-  const testCluster = new TestCluster(size, { superuserX509: ROOT });
-  testCluster.start();
-  testCluster.untilReady();
+  const testCluster = TestCluster.started(size, { superuserX509: ROOT });
   const { leader } = testCluster;
   const [follower, other] = testCluster.replicas.filter((replica) => replica !== leader);
   if (leader === undefined) throw new Error('no leader');

@@ -64,6 +64,13 @@ export class TestClient {
     return this;
   }
 
+  /** Like `open`, but waits until the session has started. */
+  opened(replica: number, timeoutMs?: number): this {
+    this.open(replica, timeoutMs);
+    this.cluster.clock.until(() => this.sessionId > 0);
+    return this;
+  }
+
   attach(replica: number, lastZxidSeen = this.lastZxid, allowReadOnly = false): this {
     this.connect(replica);
     this.builder.attach(this.sessionId, this.secret, lastZxidSeen, allowReadOnly);
@@ -90,9 +97,7 @@ export class TestClient {
 
   private connect(replica: number): void {
     this.ended = null;
-    const engine = this.cluster.replica(replica).engine;
-    if (engine === null) throw new Error(`replica ${replica} is down`);
-    this.stream = engine.openStream(
+    this.stream = this.cluster.replica(replica).running.openStream(
       {
         send: (frame) => {
           this.cluster.work.frames += 1;

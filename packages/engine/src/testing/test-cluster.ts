@@ -88,6 +88,12 @@ export class TestReplica {
     this.journal = new MemoryJournalFile(disk);
   }
 
+  /** The engine of a replica that must be running. */
+  get running(): Engine {
+    if (this.engine === null) throw new Error(`replica ${this.id} is down`);
+    return this.engine;
+  }
+
   start(): void {
     const { cluster } = this;
     const engine = new Engine(cluster.options(this.id, this.overrides), this.newProcess());
@@ -262,6 +268,14 @@ export class TestCluster {
     this.replicas = Array.from({ length: size }, (_, at) => new TestReplica(this, at + 1));
   }
 
+  /** Returns a cluster whose replicas are all ready. */
+  static started(size = 3, overrides: Partial<EngineOptions> = {}, seed = 1): TestCluster {
+    const cluster = new TestCluster(size, overrides, seed);
+    cluster.start();
+    cluster.untilReady();
+    return cluster;
+  }
+
   random(): number {
     return this.generator.next();
   }
@@ -410,6 +424,12 @@ export class TestCluster {
 
   get leader(): TestReplica | undefined {
     return this.replicas.find(({ engine }) => engine?.status().role === 'leader' && engine.status().ready);
+  }
+
+  /** Waits for a leader, and returns its ID. */
+  untilLeader(): number {
+    this.clock.until(() => this.leader !== undefined);
+    return this.leader?.id ?? 0;
   }
 
   untilReady(): void {

@@ -16,9 +16,7 @@ let leader: TestReplica;
 let follower: TestReplica;
 
 beforeEach(() => {
-  cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  cluster = TestCluster.started(3);
   cluster.clock.run(1_000);
   leader = cluster.leader ?? cluster.replica(1);
   follower = cluster.replica((leader.id % 3) + 1);

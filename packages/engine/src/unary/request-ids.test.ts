@@ -3,18 +3,6 @@ import type { UnaryCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
-function cluster(): TestCluster {
-  const testCluster = new TestCluster(3);
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
-function leaderOf(testCluster: TestCluster): number {
-  testCluster.clock.until(() => testCluster.leader !== undefined);
-  return testCluster.leader?.id ?? 0;
-}
-
 interface Called {
   code: number;
   zxid: number;
@@ -54,8 +42,8 @@ function newId(): Uint8Array {
 }
 
 test('S45 applies a write with a request ID once, even if it is retried on another replica across a leader change', () => {
-  const testCluster = cluster();
-  const leader = leaderOf(testCluster);
+  const testCluster = TestCluster.started();
+  const leader = testCluster.untilLeader();
   const others = testCluster.replicas.filter((replica) => replica.id !== leader).map((replica) => replica.id);
   const [first = 0, second = 0] = others;
   const one = call(testCluster, first, sequential, id);
@@ -83,10 +71,8 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
 });
 
 test('a write that waits at a lagging replica can be retried after a snapshot, if the cluster has never evicted an ID', () => {
-  const testCluster = new TestCluster(3, { snapshotEveryEntries: 10, logKeepEntries: 0 });
-  testCluster.start();
-  testCluster.untilReady();
-  const leader = leaderOf(testCluster);
+  const testCluster = TestCluster.started(3, { snapshotEveryEntries: 10, logKeepEntries: 0 });
+  const leader = testCluster.untilLeader();
   const follower = (leader % 3) + 1;
   testCluster.clock.run(500);
   testCluster.replica(follower).pause();
@@ -110,10 +96,8 @@ describe('P8', () => {
   const set = (value: number): Operation => ({ type: 'setData', path: '/k', data: Uint8Array.of(value), version: -1 });
 
   function started(): { testCluster: TestCluster; leader: number; follower: number } {
-    const testCluster = new TestCluster(3);
-    testCluster.start();
-    testCluster.untilReady();
-    const leader = leaderOf(testCluster);
+    const testCluster = TestCluster.started(3);
+    const leader = testCluster.untilLeader();
     write(testCluster, leader, create('/k'), new Uint8Array(0));
     testCluster.clock.run(100);
     return { testCluster, leader, follower: (leader % 3) + 1 };
@@ -191,9 +175,7 @@ describe('P8', () => {
   });
 
   test('if the IDs fill their memory, new ones are throttled and none is forgotten early', () => {
-    const testCluster = new TestCluster(1, { memoryMaxBytes: 40_000_000 });
-    testCluster.start();
-    testCluster.untilReady();
+    const testCluster = TestCluster.started(1, { memoryMaxBytes: 40_000_000 });
     write(testCluster, 1, create('/k'), new Uint8Array(0));
     const first = call(testCluster, 1, sequential, id);
     let accepted = 0;
@@ -210,9 +192,7 @@ describe('P8', () => {
   }, 120_000);
 
   test('P12 a write that names a lock session fails once that session has expired', () => {
-    const testCluster = new TestCluster(3);
-    testCluster.start();
-    testCluster.untilReady();
+    const testCluster = TestCluster.started(3);
     write(testCluster, 1, create('/k'), new Uint8Array(0));
     const holder = new TestClient(testCluster).open(1, 4_000);
     holder.do(create('/lock'));

@@ -47,8 +47,7 @@ class Setup implements MissedEventsPort {
   }
 
   get engine(): NonNullable<TestCluster['replicas'][number]['engine']> {
-    const { engine } = this.cluster.replica(1);
-    if (engine === null) throw new Error('the replica is down');
+    const engine = this.cluster.replica(1).running;
     return engine;
   }
 
@@ -148,8 +147,7 @@ class Setup implements MissedEventsPort {
 
   /** Opens a session and sends its requests in one frame. */
   session(...operations: Operation[]): TestClient {
-    const client = new TestClient(this.cluster, READER).open(1, 40_000);
-    this.cluster.clock.until(() => client.sessionId !== 0);
+    const client = new TestClient(this.cluster, READER).opened(1, 40_000);
     for (const operation of operations) client.add(operation);
     client.flush();
     return client;

@@ -6,9 +6,7 @@ import { TestCluster } from '../testing/test-cluster';
 import { SharedEvent } from './encoded-events';
 
 test('the recipients of one change each get only the values that they requested and may read', () => {
-  const cluster = new TestCluster(3, { superuserX509: 'CN=root' });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3, { superuserX509: 'CN=root' });
   const open = (name: string): TestClient => new TestClient(cluster, { identities: [`x509:CN=${name}`] }).open(1, 40_000);
   const rules: AccessRule[] = [
     { path: '/app', who: 'x509:CN=partial', allow: rightNames },

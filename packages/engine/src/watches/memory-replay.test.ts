@@ -6,9 +6,7 @@ const VALUE_BYTES = 100_000;
 const WRITES = 240;
 
 test('P7: a session that has missed more values than its backlog may hold gets them all, at the pace at which it reads', () => {
-  const cluster = new TestCluster(1, { valueHistoryMaxBytes: 64 * 2 ** 20 });
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(1, { valueHistoryMaxBytes: 64 * 2 ** 20 });
   const writer = new TestClient(cluster).open(1, 40_000);
   const relativeZxid = writer.do(create('/w')).zxid;
   const watch = { type: 'addWatch', path: '/w', mode: 'persistent', withData: true } as const;

@@ -385,9 +385,7 @@ test.each([...Array(20).keys()])('P7 the map equals the tree at each consistent 
 });
 
 test('P9 a linearizable watch at a lagging replica begins with the last acknowledged write', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const leader = cluster.leader?.id ?? 0;
   const follower = (leader % 3) + 1;
   const writer = new TestClient(cluster).open(leader);

@@ -18,11 +18,8 @@ function heapBytes(): number {
 }
 
 function start(options: Partial<EngineOptions> = {}) {
-  const cluster = new TestCluster(1, options);
-  cluster.start();
-  cluster.untilReady();
-  const { engine } = cluster.replica(1);
-  if (engine === null) throw new Error('the replica is down');
+  const cluster = TestCluster.started(1, options);
+  const engine = cluster.replica(1).running;
   const memoryBytes = (): number => {
     cluster.clock.run(100);
     return engine.status().memoryBytes;

@@ -14,13 +14,6 @@ import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
 import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
-function cluster(overrides = {}): TestCluster {
-  const testCluster = new TestCluster(3, overrides);
-  testCluster.start();
-  testCluster.untilReady();
-  return testCluster;
-}
-
 function create(path: string, data = '', kind: 'persistent' | 'ephemeral' = 'persistent'): Extract<Operation, { type: 'create' }> {
   return { type: 'create', path, data: encodeUtf8(data), kind, sequential: false };
 }
@@ -84,7 +77,7 @@ function manyEphemerals(testCluster: TestCluster): { owner: TestClient; watcher:
 }
 
 test('a Watch stream waits for a session that this replica does not know yet', () => {
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const leader = testCluster.leader?.id ?? 0;
   const other = (leader % 3) + 1;
   const streams: { code: number | null }[] = [];
@@ -103,7 +96,7 @@ test('a Watch stream waits for a session that this replica does not know yet', (
 
 describe('an entry with very many changes', () => {
   test('P6, S39: a large entry is delivered over several ticks, and no response or pong reflects it before its events are sent', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const { owner, watcher } = manyEphemerals(testCluster);
     owner.add({ type: 'close' });
     owner.flush();
@@ -130,7 +123,7 @@ describe('an entry with very many changes', () => {
   });
 
   test("P7: keeps a change's znode and parent events in the same frame, and ends each frame with a cursor", () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const client = new TestClient(testCluster).open(1, 40_000);
     client.do(create('/p'));
     client.do({ type: 'addWatch', path: '/p', mode: 'persistent' });
@@ -147,7 +140,7 @@ describe('an entry with very many changes', () => {
   });
 
   test('P7: can be resumed from a cursor on another replica without lost or duplicate events', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const { owner, watcher } = manyEphemerals(testCluster);
     owner.add({ type: 'close' });
     owner.flush();
@@ -169,7 +162,7 @@ describe('an entry with very many changes', () => {
 
 describe('event values', () => {
   test('values are included on request, in session streams, Watch streams and replays', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const writer = new TestClient(testCluster).open(1, 40_000);
     const watcher = new TestClient(testCluster).open(2, 40_000);
     writer.do(create('/v', 'one'));
@@ -205,7 +198,7 @@ describe('event values', () => {
   });
 
   test('S37: a restarted replica replays all events and marks the lost values as absent', () => {
-    const testCluster = cluster({ snapshotEveryEntries: 20 });
+    const testCluster = TestCluster.started(3, { snapshotEveryEntries: 20 });
     const writer = new TestClient(testCluster).open(1, 40_000);
     writer.do(create('/v', 'one'));
     const since = writer.lastZxid;
@@ -231,7 +224,7 @@ describe('event values', () => {
 });
 
 test('S39: a watcher resumes on a replica that installed a snapshot and gets every change once, by setWatches or by cursor', () => {
-  const testCluster = cluster({ snapshotEveryEntries: 50, logKeepEntries: 10 });
+  const testCluster = TestCluster.started(3, { snapshotEveryEntries: 50, logKeepEntries: 10 });
   const writer = new TestClient(testCluster).open(1, 40_000);
   writer.do(create('/s'));
   const stream = openWatch(testCluster, 1, { path: '/s' });
@@ -263,7 +256,7 @@ describe('READ permission', () => {
   const creatorAcl: readonly Acl[] = [{ rights: 31, identity: { scheme: 'auth', id: '' } }];
 
   test('is checked against the ACL at the time of the change, for live, replayed and Watch stream events', () => {
-    const testCluster = cluster();
+    const testCluster = TestCluster.started();
     const owner = new TestClient(testCluster).open(1, 40_000);
     const user = { scheme: 'digest', credential: encodeUtf8('u:p') };
     expect(owner.do({ type: 'addAuth', credential: user }).code).toBe(0);
@@ -307,7 +300,7 @@ describe('READ permission', () => {
 });
 
 test('limits the number of watches per session and rejects each additional one', () => {
-  const testCluster = cluster({ maxWatchesPerSession: 2 });
+  const testCluster = TestCluster.started(3, { maxWatchesPerSession: 2 });
   const client = new TestClient(testCluster).open(1, 40_000);
   expect(client.do({ type: 'exists', path: '/a', watch: true }).code).toBe(ErrorCode.NONODE);
   expect(client.do({ type: 'addWatch', path: '/a', mode: 'persistent' }).code).toBe(0);
@@ -322,7 +315,7 @@ test('limits the number of watches per session and rejects each additional one',
 });
 
 test('replays a missed event once for a client with persistent and one-shot watches on the same znode', () => {
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const client = new TestClient(testCluster).open(1, 40_000);
   client.do(create('/a'));
   const since = client.lastZxid;
@@ -336,7 +329,7 @@ test('replays a missed event once for a client with persistent and one-shot watc
 });
 
 test('S42 an exists watch fires for a znode that was created and deleted while the client was disconnected', () => {
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const writer = new TestClient(testCluster).open(1, 40_000);
   const client = new TestClient(testCluster).open(1, 40_000);
   expect(client.do({ type: 'exists', path: '/blink', watch: true }).code).toBe(ErrorCode.NONODE);
@@ -356,10 +349,9 @@ test('S42 an exists watch fires for a znode that was created and deleted while t
 test('S41 restores 100,000 watches on another replica in frames within the size limit, and each fires once', () => {
   const WATCHES = 100_000;
   const FRAMES = 10;
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const owner = new TestClient(testCluster).open(1, 40_000);
-  const client = new TestClient(testCluster).open(1, 40_000);
-  testCluster.clock.until(() => client.sessionId > 0);
+  const client = new TestClient(testCluster).opened(1, 40_000);
   const setAll = (seenZxid: number): void => {
     for (let frame = 0; frame < FRAMES; frame += 1) {
       const paths = Array.from({ length: WATCHES / FRAMES }, (_, n) => `/watched-${frame * (WATCHES / FRAMES) + n}`);
@@ -388,7 +380,7 @@ test('S41 restores 100,000 watches on another replica in frames within the size 
 test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, and a client that disconnects midway misses nothing', () => {
   const WATCHERS = 1_200;
   const CHILDREN = ['/w/a', '/w/b', '/w/c', '/w/d'];
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const owner = new TestClient(testCluster).open(1, 40_000);
   owner.do(create('/w'));
   const watchers = Array.from({ length: WATCHERS }, () => new TestClient(testCluster).open(2, 40_000));
@@ -428,7 +420,7 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
 
 test('limits the bytes of event values sent per tick', () => {
   const BYTES = 512 * 1024;
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const owner = new TestClient(testCluster).open(1, 40_000);
   owner.do(create('/v'));
   const watchers = Array.from({ length: 30 }, () => new TestClient(testCluster).open(1, 40_000));
@@ -440,7 +432,7 @@ test('limits the bytes of event values sent per tick', () => {
 });
 
 test('P7: with `event_cursors`, live and replayed events have the cursors of the Watch stream', () => {
-  const testCluster = cluster();
+  const testCluster = TestCluster.started();
   const [live, resumed] = [new TestClient(testCluster).open(1, 40_000), new TestClient(testCluster).open(2, 40_000)];
   for (const client of [live, resumed]) client.requestEventCursors();
   const { zxid } = live.do({ type: 'addWatch', path: '/p', mode: 'persistentRecursive' });

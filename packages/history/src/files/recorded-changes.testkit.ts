@@ -37,8 +37,7 @@ export function writer(
   { cluster }: RecordedCluster,
   replica = cluster.leader?.id ?? 1,
 ): { client: TestClient; write(operation: Operation): number } {
-  const client = new TestClient(cluster).open(replica, 40_000);
-  cluster.clock.until(() => client.sessionId !== 0);
+  const client = new TestClient(cluster).opened(replica, 40_000);
   return {
     client,
     write: (operation) => {

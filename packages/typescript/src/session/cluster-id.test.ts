@@ -1,17 +1,12 @@
 import { ErrorCode } from '@grove/wire';
-import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions, type SessionOptions } from './index';
+import { FakeClock, FakeTransport, scriptedSession } from '../testing/fake-replica';
+import { SessionCore, type SessionOptions } from './index';
 
 const OWN = 'aaaaaaaa-1111-4111-8111-111111111111';
 const FOREIGN = 'bbbbbbbb-2222-4222-8222-222222222222';
 
 function setUp(options: Partial<SessionOptions> = {}): { clock: FakeClock; transport: FakeTransport; core: SessionCore } {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const core = new SessionCore(
-    { ...defaultSessionOptions, endpoints: ['a:1', 'b:2'], shuffleEndpoints: false, ...options },
-    { clock, transport, random: { next: () => 0.5 } },
-  );
+  const { clock, transport, core } = scriptedSession({ endpoints: ['a:1', 'b:2'], shuffleEndpoints: false, ...options });
   core.start();
   return { clock, transport, core };
 }

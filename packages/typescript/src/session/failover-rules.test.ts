@@ -1,15 +1,12 @@
 import { encodeOperation, type Operation } from '@grove/wire';
-import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions, type SessionState } from './index';
+import { FakeTransport, scriptedSession } from '../testing/fake-replica';
+import { type SessionState } from './index';
 
 const STEP_MS = 10;
 
 /** Starts a session with the default options on replica a:1. */
 function setUp(endpoints = ['a:1', 'b:2', 'c:3']) {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const options = { ...defaultSessionOptions, endpoints, shuffleEndpoints: false };
-  const core = new SessionCore(options, { clock, transport, random: { next: () => 0.5 } });
+  const { clock, transport, core } = scriptedSession({ endpoints, shuffleEndpoints: false });
   core.start();
   const first = transport.last.started({ timeoutMs: 10_000 }).flush();
   const states: SessionState[] = [];

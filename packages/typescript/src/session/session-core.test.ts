@@ -1,14 +1,9 @@
 import { ErrorCode, encodeOperation, isWrite, type Operation } from '@grove/wire';
-import { FakeClock, FakeTransport } from '../testing/fake-replica';
-import { SessionCore, defaultSessionOptions, type SessionOptions, type SessionState, type SessionWatchEvent } from './index';
+import { scriptedSession } from '../testing/fake-replica';
+import { type SessionOptions, type SessionState, type SessionWatchEvent } from './index';
 
 function setUp(options: Partial<SessionOptions> = {}) {
-  const clock = new FakeClock();
-  const transport = new FakeTransport();
-  const core = new SessionCore(
-    { ...defaultSessionOptions, endpoints: ['a:1', 'b:2', 'c:3'], shuffleEndpoints: false, ...options },
-    { clock, transport, random: { next: () => 0.5 } },
-  );
+  const { clock, transport, core } = scriptedSession({ endpoints: ['a:1', 'b:2', 'c:3'], shuffleEndpoints: false, ...options });
   const states: SessionState[] = [];
   core.onState((state) => states.push(state));
   const responses: string[] = [];

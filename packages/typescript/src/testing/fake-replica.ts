@@ -9,7 +9,15 @@ import {
   type Operation,
   type OperationResult,
 } from '@grove/wire';
-import type { ClientClock, ClientConnection, ClientTransport, ConnectionEvents } from '../session';
+import {
+  SessionCore,
+  defaultSessionOptions,
+  type ClientClock,
+  type ClientConnection,
+  type ClientTransport,
+  type ConnectionEvents,
+  type SessionOptions,
+} from '../session';
 
 /** A clock that tests advance manually. */
 export class FakeClock implements ClientClock {
@@ -229,4 +237,16 @@ export class FakeTransport implements ClientTransport {
     if (connection === undefined) throw new Error('no connection was opened');
     return connection;
   }
+}
+
+/** Returns a session that has not been started, with a manual clock and a scripted transport. */
+export function scriptedSession(options: Partial<SessionOptions> & Pick<SessionOptions, 'endpoints'>): {
+  clock: FakeClock;
+  transport: FakeTransport;
+  core: SessionCore;
+} {
+  const clock = new FakeClock();
+  const transport = new FakeTransport();
+  const core = new SessionCore({ ...defaultSessionOptions, ...options }, { clock, transport, random: { next: () => 0.5 } });
+  return { clock, transport, core };
 }

@@ -51,9 +51,7 @@ class BackedUpCluster {
     overrides: Partial<EngineOptions> = {},
     private readonly retentionMs = DAY,
   ) {
-    this.cluster = new TestCluster(3, overrides);
-    this.cluster.start();
-    this.cluster.untilReady();
+    this.cluster = TestCluster.started(3, overrides);
     this.cluster.clock.run(1_000);
   }
 

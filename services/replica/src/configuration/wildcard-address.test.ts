@@ -21,9 +21,7 @@ function storedAddresses({ engine }: TestReplica): string[] | undefined {
 }
 
 test('an empty replica that lists itself at 0.0.0.0 rejoins an existing cluster, which keeps its stored address', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   cluster.replica(3).crash();
   startWithWildcard(cluster.replaced(cluster.replica(3)), 3);
   cluster.untilReady();

@@ -12,9 +12,7 @@ test('replicas that wait for an initialization name `grove init`', () => {
 });
 
 test('a replacement is up only once the cluster can spare the next replica', () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   expect(cluster.replicas.map(reasonOf)).toEqual([null, null, null]);
   const leader = cluster.leader?.id ?? 0;
   const [lost = 0, next = 0] = [1, 2, 3].filter((id) => id !== leader);

@@ -89,13 +89,11 @@ export class TestServer {
   ) {
     cluster.start();
     cluster.untilReady();
-    const { engine } = cluster.replica(1);
-    if (engine === null) throw new Error('replica 1 did not start');
-    this.engine = engine;
+    this.engine = cluster.replica(1).running;
     const real = new Map<string, Method>();
     const add = port.add.bind(port);
     port.add = (path, method) => void real.set(path, method);
-    this.server = new ClientServer(engine, configuration, new SystemClock(), this.metrics, port);
+    this.server = new ClientServer(this.engine, configuration, new SystemClock(), this.metrics, port);
     for (const [name, { service }] of Object.entries(methods)) {
       const path = methodPath(service, name);
       const method = real.get(path);

@@ -9,9 +9,7 @@ import { ZooKeeperServer } from './server';
 const SESSIONS = 40;
 
 test('ZooKeeper clients keep their sessions while their connect requests wait for the log', async () => {
-  const cluster = new TestCluster(3);
-  cluster.start();
-  cluster.untilReady();
+  const cluster = TestCluster.started(3);
   const { id, engine } = cluster.replica(cluster.leader?.id === 1 ? 2 : 1);
   if (engine === null) throw new Error('the follower is down');
   const sessions = Array.from({ length: SESSIONS }, () => new TestClient(cluster).open(id, 4_000));
