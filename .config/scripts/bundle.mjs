@@ -161,7 +161,11 @@ if (import.meta.main) {
     bundleCli(dist('services/cli')),
     build({ ...bundleOptions, entryPoints: [join(cliSource, 'npm-start.ts')], outdir: dist('services/cli') }),
     buildPage(join(dist('packages/console'), 'page')),
-  ]);
+  ]).catch((error) => {
+    // esbuild has printed its own errors.
+    if (error.errors === undefined) throw error;
+    process.exit(1);
+  });
   writeFileSync(buildStamp, '');
   utimesSync(buildStamp, startedAt, startedAt);
 }

@@ -5,13 +5,15 @@
  * To run it directly: `node .config/scripts/setup.mjs`.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureGenerated } from '../../packages/wire/generator/ensure-generated.cjs';
 import { changedSinceBuild } from '../build-state.cjs';
 
 export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+
+const installedLock = join('node_modules', '.package-lock.json');
 
 /** Thrown if a setup step fails. The message is shown to the user. */
 export class SetupError extends Error {}
@@ -51,6 +53,8 @@ export async function ensureInstalled() {
 
 async function install(reason) {
   report(`installing packages (${reason})`);
+  // npm writes this record last, so an interrupted installation is repeated.
+  rmSync(join(repositoryRoot, installedLock), { force: true });
   // Skip install scripts, because no package needs one; `ensureNative` checks the native binding separately. Development packages are
   // required even with NODE_ENV=production.
   await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
@@ -81,7 +85,6 @@ export async function ensureAll() {
  */
 function whyInstallIsNeeded() {
   const expected = readJson('package-lock.json').packages;
-  const installedLock = join('node_modules', '.package-lock.json');
   if (!existsSync(join(repositoryRoot, installedLock))) return 'first time';
   const installed = readJson(installedLock).packages;
   for (const [path, entry] of Object.entries(expected)) {
@@ -106,7 +109,7 @@ export function report(message) {
   process.stderr.write(`grove: ${message}\n`);
 }
 
-/** Runs a command and sends its output to stderr. */
+/** Runs a command and sends its output to stderr. A signal kills the command first, because npm would keep changing node_modules. */
 function run(command, args) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -114,8 +117,16 @@ function run(command, args) {
       stdio: ['ignore', 2, 2],
       shell: process.platform === 'win32' && command === 'npm',
     });
+    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+    const interrupt = (signal) => {
+      child.kill('SIGKILL');
+      for (const name of signals) process.off(name, interrupt);
+      process.kill(process.pid, signal);
+    };
+    for (const name of signals) process.on(name, interrupt);
     child.once('error', (error) => reject(new SetupError(`${command} could not be started: ${error.message}`)));
     child.once('exit', (code, signal) => {
+      for (const name of signals) process.off(name, interrupt);
       if (code === 0) resolve();
       else reject(new SetupError(`\`${[command, ...args].join(' ')}\` failed with ${signal ?? `exit code ${code}`}.`));
     });

@@ -1,8 +1,3 @@
-/**
- * Usage: `node .config/scripts/run.mjs test/bench/profile.ts DIR|FILE…`
- *
- * For each V8 CPU profile written by `npm run bench -- --profile DIR`, prints the functions sorted by self time.
- */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -50,7 +45,13 @@ function profilesIn(fileOrDirectory: string): string[] {
   });
 }
 
-for (const file of process.argv.slice(2).flatMap(profilesIn)) {
+const HELP = `node .config/scripts/run.mjs test/bench/profile.ts DIR|FILE…
+
+For each V8 CPU profile written by \`npm run bench -- --profile DIR\`, prints the functions sorted by self time.`;
+
+const paths = process.argv.includes('--help') ? [] : process.argv.slice(2);
+if (paths.length === 0) console.log(HELP);
+for (const file of paths.flatMap(profilesIn)) {
   process.stdout.write(`\n${basename(file)}\n`);
   for (const { name, share } of ownTimes(JSON.parse(readFileSync(file, 'utf8')) as CpuProfile).slice(0, ROWS)) {
     process.stdout.write(`${(share * 100).toFixed(1).padStart(6)} %  ${name}\n`);

@@ -2,11 +2,13 @@ import { parseArgs } from 'node:util';
 import { zooKeeperOf } from './ensemble';
 import { InterruptedMigrations } from './interruptions';
 
-/**
- * Usage: `node .config/scripts/run.mjs test/migration/interruptions-main.ts [--seeds N] [--from S] [--servers 1|3]`. Each seed interrupts both directions once.
- * Consecutive seeds interrupt at consecutive points, and by default there are enough seeds for all points.
- */
+const HELP = `node .config/scripts/run.mjs test/migration/interruptions-main.ts [--seeds N] [--from S] [--servers 1|3]
+
+Each seed interrupts both directions once. Consecutive seeds interrupt at consecutive points, and by default there are enough seeds for all
+points.`;
+
 async function main(): Promise<void> {
+  if (process.argv.includes('--help')) return console.log(HELP);
   const { values } = parseArgs({
     options: { seeds: { type: 'string' }, from: { type: 'string', default: '1' }, servers: { type: 'string', default: '3' } },
   });

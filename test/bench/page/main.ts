@@ -1,5 +1,8 @@
-/** Rewrites the tables of docs/benchmarks.md and the charts from the results in test/bench. */
 import { writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { generatedFiles } from './generated-files';
 
-for (const [path, content] of generatedFiles()) writeFileSync(path, content);
+const HELP = 'Rewrites the tables of docs/benchmarks.md and the charts from the results in test/bench.';
+
+if (parseArgs({ options: { help: { type: 'boolean' } } }).values.help === true) console.log(HELP);
+else for (const [path, content] of generatedFiles()) writeFileSync(path, content);
