@@ -72,7 +72,7 @@ exports.layouts = [
       'ensemble',
       'writing',
       'zookeeper-client',
-      'mirror',
+      'copy',
       'migrate/config',
       'migrate/source',
       'migrate/check',

@@ -115,19 +115,19 @@ describe.each(Object.entries(protocolClients))('over %s', (protocol, open) => {
     const [endpoint = ''] = protocol === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
     const protocolClient = await open(await relayTo(endpoint, certificate), proof);
     try {
-      for (const [row, [subcommand, exists, ...answers]] of table.entries()) {
+      for (const [row, [subcommand, exists, ...responses]] of table.entries()) {
         const got = await Promise.all(areas.map((area) => protocolClient.do(subcommand, pathOf(area, row))));
         expect([subcommand, exists, ...got]).toEqual([
           subcommand,
           exists,
-          ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), answers),
+          ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), responses),
         ]);
       }
       const { doUnary } = protocolClient;
-      for (const [row, [operation, exists, ...answers]] of unaryTable.entries()) {
+      for (const [row, [operation, exists, ...responses]] of unaryTable.entries()) {
         if (doUnary === undefined) break;
         const got = await Promise.all(areas.map((area) => doUnary(operation, pathOf(area, table.length + row))));
-        expect([operation, exists, ...got]).toEqual([operation, exists, ...expected(peerStatus, false, answers)]);
+        expect([operation, exists, ...got]).toEqual([operation, exists, ...expected(peerStatus, false, responses)]);
       }
       if (peerStatus !== 'team') return;
       const [children, count] = await protocolClient.list('/m');

@@ -109,7 +109,7 @@ function pipelinedWrites(at: ReplicaRole): OperationCounts {
     for (let n = 0; n < PIPELINED; n++) last = client.add(SET);
     return cluster.count(() => {
       client.flush();
-      client.answerTo(last);
+      client.responseTo(last);
       settle();
     });
   });
@@ -122,7 +122,7 @@ function reads(at: ReplicaRole, linearizable: boolean): OperationCounts {
     for (let n = 0; n < READS; n++) last = client.add(GET, { linearizable });
     return cluster.count(() => {
       client.flush();
-      client.answerTo(last);
+      client.responseTo(last);
     });
   });
 }

@@ -27,7 +27,7 @@ const QUICK_WRITE_MS = 3_000;
 const SNAPSHOT_RUNS_MAX = 12;
 const RESTART_MS_MAX = 120_000;
 const RESTARTS = 5;
-const LONG_TURN_MS = 8;
+const LONG_TICK_MS = 8;
 const SESSIONS = 10_000;
 const QUICK_SESSIONS = 600;
 const WATCHES = 100_000;
@@ -110,16 +110,16 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
     record('memory per znode', 'B', (largest(target) - emptyBytes) / count);
     record('resident memory', 'MiB', largest(target) / 2 ** 20);
     noteStall(record, 'while created', filled.longestGapMs, fillStallMs);
-    const longTurns = target.watchTurns?.();
+    const longTicks = target.watchTicks?.();
     await writesAndSnapshot(target, record, context, generator);
-    if (longTurns !== undefined) {
-      const turnsMs = longTurns();
+    if (longTicks !== undefined) {
+      const turnsMs = longTicks();
       record(
         'longest turn (CPU) while written and a snapshot is taken',
         'ms',
         turnsMs.reduce((a, b) => Math.max(a, b), 0),
       );
-      record(`turns above ${LONG_TURN_MS} ms`, 'turns', turnsMs.filter((ms) => ms > LONG_TURN_MS).length);
+      record(`turns above ${LONG_TICK_MS} ms`, 'turns', turnsMs.filter((ms) => ms > LONG_TICK_MS).length);
     }
     for (let n = 0; n < RESTARTS; n++) record('restart until it serves', 'ms', await restartMs(target));
   }

@@ -16,7 +16,7 @@ const QUICK_ZNODES = 200_000;
 
 const DATA_BYTES = 100;
 const SMALL_TREE_ZNODES = 1000;
-const OPERATIONS_PER_TURN = 200;
+const OPERATIONS_PER_TICK = 200;
 const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
 /** Number of unacknowledged writes per session, to imitate a client that pipelines its requests. */
 const UNACKNOWLEDGED = 100;
@@ -139,7 +139,7 @@ async function operationsPerSecond(measureMs: number, limit: number, operate: (n
   const began = performance.now();
   let done = 0;
   await measureLoopStalls(() => {
-    for (let i = 0; i < OPERATIONS_PER_TURN && done < limit; i += 1) operate(done++);
+    for (let i = 0; i < OPERATIONS_PER_TICK && done < limit; i += 1) operate(done++);
     return done < limit && performance.now() - began < measureMs;
   });
   return (done * 1000) / (performance.now() - began);
@@ -201,7 +201,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   let operations = 0;
   let created = 0;
   const built = await measureLoopStalls(() => {
-    for (let i = 0; i < OPERATIONS_PER_TURN && created < znodes; i += 1) {
+    for (let i = 0; i < OPERATIONS_PER_TICK && created < znodes; i += 1) {
       writer.create(created++);
       operations += 1;
       if (created % FORGET_SHARE === 0) {
@@ -217,13 +217,13 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
 
   const random = new SeededRandom(1);
   const write = (): void => {
-    for (let i = 0; i < OPERATIONS_PER_TURN; i += 1) writer.set(random.below(znodes));
+    for (let i = 0; i < OPERATIONS_PER_TICK; i += 1) writer.set(random.below(znodes));
   };
   const writesBegan = performance.now();
   let writes = 0;
   const written = await measureLoopStalls(() => {
     write();
-    writes += OPERATIONS_PER_TURN;
+    writes += OPERATIONS_PER_TICK;
     return performance.now() - writesBegan < options.measureMs;
   });
   recordLoopStalls(`random writes to ${name}`, written, note);

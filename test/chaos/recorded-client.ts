@@ -5,7 +5,7 @@ import {
   defaultSessionOptions,
   nodeClock,
   nodeRandom,
-  type Answer as WireAnswer,
+  type Answer as WireResponse,
   type ClientTransport,
   type SessionOptions,
   type SessionWatchEvent,
@@ -130,7 +130,7 @@ export class RecordedClient implements WorkloadClient {
     const id = this.nextId++;
     recorder.add({ type: 'call', client, id, operation, linearizable, minZxid, atMs: performance.now() });
     return new Promise((resolve) => {
-      const onResponse = (response: WireAnswer): void => {
+      const onResponse = (response: WireResponse): void => {
         this.completed++;
         const recorded = { code: response.code, zxid: response.zxid, outcome: asText(response.result()) ?? {} };
         recorder.add({ type: 'answer', client, id, ...recorded, atMs: performance.now() });

@@ -34,9 +34,9 @@ function dropLateAttempts() {
     const delayMs = (requestIdAgeMs(request.requestId) ?? 0) - recentPauseMs();
     if (delayMs < keptMs) return call.call(this, request, done);
     process.stderr.write(`the chaos test dropped an attempt that arrived ${Math.round(delayMs)} ms after the write was first sent\n`);
-    const answer = new ByteWriter(8);
-    answer.integerField(3, ErrorCode.CONNECTIONLOSS);
-    return done(answer.take());
+    const response = new ByteWriter(8);
+    response.integerField(3, ErrorCode.CONNECTIONLOSS);
+    return done(response.take());
   };
 }
 

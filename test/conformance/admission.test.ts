@@ -145,8 +145,8 @@ describe('order of admission checks', () => {
     const session = world.session();
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(tooLarge);
-    for (const id of waiting) expect(session.answerTo(id).code).toBe('OK');
-    expect(session.answerTo(refused).code).toBe('THROTTLEDOP');
+    for (const id of waiting) expect(session.responseTo(id).code).toBe('OK');
+    expect(session.responseTo(refused).code).toBe('THROTTLEDOP');
   });
 });
 
@@ -207,8 +207,8 @@ describe('session operations: addAuth and close', () => {
     const session = world.session();
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encodeOperation(operation));
-    for (const id of waiting) expect(session.answerTo(id).code).toBe('OK');
-    const response = session.answerTo(refused);
+    for (const id of waiting) expect(session.responseTo(id).code).toBe('OK');
+    const response = session.responseTo(refused);
     expect(response).toMatchObject({ code: 'THROTTLEDOP', ended: false });
     expect(response.retryAfterMs).toBeGreaterThan(0);
     expect(session.do(SYNC).code).toBe('OK');

@@ -153,7 +153,7 @@ export class Session {
 
   /** Sends a request and waits for its response or for the stream to close. */
   do(operation: Uint8Array, options: SentOptions = {}): Outcome {
-    return this.answerTo(this.send(operation, options));
+    return this.responseTo(this.send(operation, options));
   }
 
   /** Sends a request and returns its ID. */
@@ -168,7 +168,7 @@ export class Session {
     return id;
   }
 
-  answerTo(id: number): Outcome {
+  responseTo(id: number): Outcome {
     this.world.cluster.clock.until(() => this.responses.has(id) || this.ended !== null, 30_000);
     const response = this.responses.get(id);
     if (response !== undefined) return response;
@@ -221,13 +221,13 @@ export class Session {
         this.lastZxid = Math.max(this.lastZxid, started.zxid);
         this.readOnly = started.readOnly;
       },
-      onAnswer: (bytes, answer) => {
-        this.lastZxid = Math.max(this.lastZxid, answer.zxid);
-        this.responses.set(answer.id, {
-          code: nameOf(answer.code),
-          zxid: answer.zxid,
-          retryAfterMs: answer.retryAfterMs,
-          result: resultOf(bytes, answer),
+      onAnswer: (bytes, response) => {
+        this.lastZxid = Math.max(this.lastZxid, response.zxid);
+        this.responses.set(response.id, {
+          code: nameOf(response.code),
+          zxid: response.zxid,
+          retryAfterMs: response.retryAfterMs,
+          result: resultOf(bytes, response),
           ended: false,
         });
       },
@@ -245,12 +245,12 @@ export class Session {
   }
 }
 
-function resultOf(bytes: Uint8Array, answer: AnswerView): OperationResult | null {
-  const type = operationTypeOf(answer.resultField);
-  return type === undefined ? null : decodeResult(type, bytes.slice(answer.resultStart, answer.resultEnd));
+function resultOf(bytes: Uint8Array, response: AnswerView): OperationResult | null {
+  const type = operationTypeOf(response.resultField);
+  return type === undefined ? null : decodeResult(type, bytes.slice(response.resultStart, response.resultEnd));
 }
 
-/** Decodes an Answer message that has no ID field. */
+/** Decodes a response message that has no ID field. */
 function outcomeOf(bytes: Uint8Array): Outcome {
   const reader = new ByteReader(bytes);
   let code = 0;

@@ -86,7 +86,7 @@ describe.each(wire.operationSpecs)('$type', ({ type, field, streamOnly }) => {
       return wire.encodeMessage(request, received as never);
     });
     expectToSurvive(response, (bytes) => {
-      const answer = wire.encodeAnswer({ result: wire.decodeMessage(response, bytes) });
+      const answer = wire.encodeResponse({ result: wire.decodeMessage(response, bytes) });
       const { resultStart, resultEnd } = wire.readAnswer(answer) ?? {};
       return wire.encodeMessage(response, wire.decodeResult(type, answer, resultStart, resultEnd) as never);
     });
@@ -102,7 +102,7 @@ describe.each(wire.operationSpecs)('$type', ({ type, field, streamOnly }) => {
     });
     expectToSurvive(response, (bytes) => {
       const { zxid, ...result } = wire.decodeMessage(response, bytes) as { zxid?: number };
-      const sent = wire.answerToUnaryResponse(kind, wire.encodeAnswer({ zxid, result }));
+      const sent = wire.toUnaryResponse(kind, wire.encodeResponse({ zxid, result }));
       const received = wire.decodeUnaryResponse(kind, sent?.response ?? bytes);
       return wire.encodeMessage(response, { ...received?.result, zxid: received?.zxid } as never);
     });

@@ -187,8 +187,8 @@ describe('THROTTLEDOP', () => {
     // when the next request arrives.
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encoded(operation, 's'));
-    expect(waiting.map((id) => session.answerTo(id).code)).toEqual(['OK', 'OK']);
-    const response = session.answerTo(refused);
+    expect(waiting.map((id) => session.responseTo(id).code)).toEqual(['OK', 'OK']);
+    const response = session.responseTo(refused);
     expect(response).toMatchObject({ code: 'THROTTLEDOP', ended: false });
     expect(response.retryAfterMs).toBeGreaterThan(0);
     // A throttled write consumes its sequence number, so the next write succeeds.

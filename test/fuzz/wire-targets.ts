@@ -1,6 +1,6 @@
 import {
   ByteReader,
-  answerToUnaryResponse,
+  toUnaryResponse,
   decodeAppend,
   decodeControl,
   decodeOperation,
@@ -180,7 +180,7 @@ export const wireTargets: readonly Target[] = [
     (input) => {
       for (const kind of unaryKinds) {
         decodeUnaryResponse(kind, input);
-        answerToUnaryResponse(kind, input);
+        toUnaryResponse(kind, input);
       }
       decodeWatchResponse(input);
       visitSessionResponse(input, {

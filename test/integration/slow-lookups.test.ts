@@ -90,10 +90,10 @@ describe('a name whose first addresses are useless', () => {
     const forwarder = await FaultProxy.start(healthy.endpoint(1), { host: '127.0.0.3', port });
     cleanups.push(() => forwarder.close());
     const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
-    const answer = (host: string, _options: object, done: (error: Error | null, result: unknown) => void): unknown =>
+    const response = (host: string, _options: object, done: (error: Error | null, result: unknown) => void): unknown =>
       setImmediate(done, host.endsWith('.grove.test') ? null : new Error('unexpected lookup'), found);
     const dns = jest.requireActual<typeof nodeDns>('node:dns');
-    jest.spyOn(dns, 'lookup').mockImplementation(answer as unknown as typeof nodeDns.lookup);
+    jest.spyOn(dns, 'lookup').mockImplementation(response as unknown as typeof nodeDns.lookup);
     // The built-in resolver of grpc-js would reach a name server.
     for (const method of ['lookup', 'resolveTxt'] as const) jest.spyOn(dns.promises, method).mockRejectedValue(new Error('not stubbed'));
     cleanups.push(() => jest.restoreAllMocks());

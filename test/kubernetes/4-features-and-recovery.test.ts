@@ -61,11 +61,11 @@ describe('with every feature enabled', () => {
   });
 
   test('the ZooKeeper port answers over TLS', async () => {
-    const answer = await namespace.run(`kubectl exec client -- node -e "
+    const response = await namespace.run(`kubectl exec client -- node -e "
       const socket = require('tls').connect(2181, 'grove', { ca: require('fs').readFileSync('/tls/ca.crt') });
       socket.write('ruok');
       socket.on('data', (data) => console.log(String(data)));"`);
-    expect(answer).toBe('imok');
+    expect(response).toBe('imok');
   });
 
   test('the NetworkPolicy blocks other namespaces, and the peer port', async () => {

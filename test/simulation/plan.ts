@@ -67,7 +67,7 @@ export const PLANTED_FAULTS = [
   'rejected-snapshot-resent',
   'snapshot-not-confirmed',
   'snapshot-not-audited',
-  'copy-is-a-witness',
+  'copy-counts-as-source',
   'outvoted-data-deleted',
   ...PLANTED_IN_TIMELINESS,
 ] as const;
@@ -76,7 +76,7 @@ export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 /** The kinds of fault injected during a run. */
 export const FAULTS = [
   'crash',
-  'crashInTurn',
+  'crashInTick',
   'crashLeader',
   'crashAll',
   'restartGracefully',
@@ -244,7 +244,7 @@ const REQUESTS_PER_SECOND = [26, 46] as const;
 
 const WEIGHTS: Readonly<Record<Fault, number>> = {
   crash: 3,
-  crashInTurn: 5,
+  crashInTick: 5,
   crashLeader: 2,
   crashAll: 0.7,
   restartGracefully: 1,
@@ -287,7 +287,7 @@ const OF_THE_MEMBERS: readonly Fault[] = ['memberDemoted', 'memberRemoved', 'mem
 /** The faults that affect only one replica and its links. */
 const OF_ONE_REPLICA: readonly Fault[] = [
   'crash',
-  'crashInTurn',
+  'crashInTick',
   'restartGracefully',
   'pauseShort',
   'pauseLong',
@@ -338,7 +338,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   const journalPages = Math.floor(random.between(...JOURNAL_PAGES));
   // Each seed disables some faults, because one fault can mask a bug that another would expose.
   for (const fault of FAULTS) weights[fault] *= random.chance(0.3) ? 0 : random.between(0.5, 2);
-  weights.crashInTurn = Math.max(weights.crashInTurn, 1);
+  weights.crashInTick = Math.max(weights.crashInTick, 1);
   const needsJointChanges = planted === 'joint-majority-forgotten';
   const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || (planted !== null && PLANTED_IN_MEMBERSHIP.includes(planted));
   for (const fault of (planted === null ? undefined : EXPOSING_FAULTS[planted]) ?? []) weights[fault] = 8 * WEIGHTS[fault];
@@ -414,7 +414,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     largeWrites: 0,
     idlePeriod: null,
     readOnlyChance: random.chance(0.6) ? 0.6 : 0,
-    corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE) || planted === 'copy-is-a-witness',
+    corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE) || planted === 'copy-counts-as-source',
     recordsHistory,
     purgeEveryMs: hasPurges ? random.between(1_000, 8_000) : null,
     planted,

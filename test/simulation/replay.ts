@@ -1,5 +1,5 @@
 import { Feature } from '@grove/tree';
-import { ReferenceTree, type ReferenceAnswer, type ReferenceChange, type ReferenceListing } from '@grove/tree/testing/reference-tree';
+import { ReferenceTree, type ReferenceResponse, type ReferenceChange, type ReferenceListing } from '@grove/tree/testing/reference-tree';
 import {
   EntryKind,
   ErrorCode,
@@ -34,24 +34,24 @@ export interface Execution {
 export interface ReplayResult {
   readonly tree: ReferenceTree;
   /** Expected response to each session write with a sequence number, keyed by `writeKey`. */
-  readonly numbered: ReadonlyMap<string, ReferenceAnswer>;
+  readonly numbered: ReadonlyMap<string, ReferenceResponse>;
   /**
    * Expected responses to writes that have a request ID, keyed by request ID and then by zxid. An ID has several responses only if the ID
    * expired between attempts.
    */
-  readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceAnswer>>;
+  readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceResponse>>;
   /** The executions of each request ID, in order. */
   readonly executions: ReadonlyMap<string, readonly Execution[]>;
   /** The refusals of late writes. Their request IDs are stored and evicted like those of executions. */
   readonly storedRefusals: readonly Execution[];
   /** Expected response to each write with neither a sequence number nor a request ID, keyed by zxid. */
-  readonly plain: ReadonlyMap<number, { readonly answer: ReferenceAnswer; readonly sessionId: number; readonly operation: string }>;
+  readonly plain: ReadonlyMap<number, { readonly answer: ReferenceResponse; readonly sessionId: number; readonly operation: string }>;
   readonly changes: readonly ReferenceChange[];
   readonly sessionEnds: ReadonlyMap<number, SessionEnd>;
   /** The last known identities of each session. */
   readonly identities: ReadonlyMap<number, readonly string[]>;
   /** Expected response to each read, evaluated at the zxid of the actual response. */
-  readonly reads: ReadonlyMap<RequestRecord, ReferenceAnswer>;
+  readonly reads: ReadonlyMap<RequestRecord, ReferenceResponse>;
   /** The complete list of children at the response's zxid, for requests with pagination, data or Stat. */
   readonly listings: ReadonlyMap<RequestRecord, ReferenceListing>;
   readonly lastZxid: number;
@@ -73,17 +73,17 @@ export function replay(
 ): ReplayResult {
   const secretHashes = new Map<number, string>();
   const origins = new Map<number, { epoch: number; number: number }>();
-  const numbered = new Map<string, ReferenceAnswer>();
-  const identified = new Map<string, Map<number, ReferenceAnswer>>();
+  const numbered = new Map<string, ReferenceResponse>();
+  const identified = new Map<string, Map<number, ReferenceResponse>>();
   const executions = new Map<string, Execution[]>();
   const storedRefusals: Execution[] = [];
   /** The latest execution or refusal of each retained request ID, oldest first. */
   const retained = new Map<string, Execution>();
-  const { requestIds } = tree as unknown as { readonly requestIds: ReadonlyMap<string, { readonly answer: ReferenceAnswer }> };
-  const plain = new Map<number, { answer: ReferenceAnswer; sessionId: number; operation: string }>();
+  const { requestIds } = tree as unknown as { readonly requestIds: ReadonlyMap<string, { readonly answer: ReferenceResponse }> };
+  const plain = new Map<number, { answer: ReferenceResponse; sessionId: number; operation: string }>();
   const sessionEnds = new Map<number, SessionEnd>();
   const identities = new Map<number, readonly string[]>();
-  const readResults = new Map<RequestRecord, ReferenceAnswer>();
+  const readResults = new Map<RequestRecord, ReferenceResponse>();
   const listings = new Map<RequestRecord, ReferenceListing>();
   const waiting = reads.filter((read) => read.answer !== null).sort((a, b) => (a.answer?.zxid ?? 0) - (b.answer?.zxid ?? 0));
   let nextRead = 0;

@@ -10,7 +10,7 @@ import { withDrawnAge, withDrawnSettings } from './settings';
 import { FaultSchedule } from './faults/fault-schedule';
 import { History } from './history';
 import { checkClientHistory } from './invariants/client-history';
-import { AnswerAfterCommit } from './invariants/answer-after-commit';
+import { ResponseAfterCommit } from './invariants/response-after-commit';
 import { ClusterId } from './invariants/cluster-id';
 import { ClusterTime } from './invariants/cluster-time';
 import { CommitRule } from './invariants/commit-rule';
@@ -20,7 +20,7 @@ import { ElectionSafety } from './invariants/election-safety';
 import { checkFinalState, readFinalState, type FinalState } from './invariants/final-state';
 import { LeaderCompleteness } from './invariants/leader-completeness';
 import { LogMatching } from './invariants/log-matching';
-import { checkMembershipAnswers } from './invariants/membership-answers';
+import { checkMembershipResponses } from './invariants/membership-responses';
 import { MembershipRules } from './invariants/membership-rules';
 import { MemoryBounds } from './invariants/memory-bounds';
 import { PreferenceBackoff } from './invariants/preference-backoff';
@@ -167,7 +167,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly clusterId = new ClusterId(this.report);
   private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs, this.digests);
   private readonly corruption: StateCorruption;
-  private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
+  private readonly responseAfterCommit = new ResponseAfterCommit(this.report, this.logs, () => this.quorum());
   private readonly recordedHistory = new RecordedHistory(this.report, (id) => this.replicas[id - 1]);
   private readonly bounds: MemoryBounds;
   private readonly preference: PreferenceBackoff;
@@ -458,7 +458,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (raft !== undefined) this.earlyCommitRule.onState(replica.id, raft, log);
     if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
-    if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
+    if (engine !== null && engine !== undefined) this.bounds.onTick(replica.id, engine);
     if (this.divergence.isWrong(replica.id)) return;
     // A replica that waits to join reports the level of its stored data, which it has not applied yet.
     if (raft !== undefined) this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
@@ -505,13 +505,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.divergence.onStateExposed(replica.id);
     // Return early if the cached values show that the zxid is applied and durable. This is the usual case, and it avoids the expensive
     // `status()` call.
-    if (zxid <= process.appliedIndex && this.answerAfterCommit.isKnownDurable(zxid)) return;
+    if (zxid <= process.appliedIndex && this.responseAfterCommit.isKnownDurable(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
     // Also consider `digestZxid`, because `appliedIndex` only marks the end of the last fully applied log block. A response can be sent
     // partway through a block, when the state is ahead of `appliedIndex`.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
-    this.answerAfterCommit.onAnswer(replica, { appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
+    this.responseAfterCommit.onAnswer(replica, { appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
 
   committedZxid(): number {
@@ -587,7 +587,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.replayedCounts = replayed.tree.counts;
     checkClientHistory(this.history, replayed, this.report);
     checkRefusals(this.history, replayed, this.commits, this.report);
-    checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
+    checkMembershipResponses(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
     this.recordedHistory.check(this.committed.blocks, replayed);
     checkFinalState(finalState, replayed, this.report);

@@ -38,7 +38,11 @@ export function policyMistakes(policy: typeof EMPTY, before = EMPTY): PolicyMist
     for (const [index, member] of members.entries())
       if (membersBefore.get(name)?.has(member) !== true) add(`roles[${at}].members[${index}]: ${UNMATCHED}`, identityMistake(member));
   const [superusers, superusersBefore] = [superusersOf(policy), superusersOf(before)];
-  const [denials, denialsBefore, grantsBefore] = [rightsOf(policy, 'deny'), rightsOf(before, 'deny'), rightsOf(before, 'allow')];
+  const [denials, denialsBefore, grantsBefore] = [
+    permissionsOf(policy, 'deny'),
+    permissionsOf(before, 'deny'),
+    permissionsOf(before, 'allow'),
+  ];
   for (const [at, rule] of policy.rules.entries()) {
     const { who, path } = rule;
     const allow = (rule.allow ?? []).filter((right) => grantsBefore.get(`${who}\n${path}`)?.has(right) !== true);
@@ -60,11 +64,11 @@ function superusersOf({ roles }: typeof EMPTY): Set<string> {
 }
 
 /** Returns the granted or the denied permissions by identity and path. */
-function rightsOf({ rules }: typeof EMPTY, effect: 'allow' | 'deny'): Map<string, ReadonlySet<string>> {
-  const rights = new Map<string, ReadonlySet<string>>();
+function permissionsOf({ rules }: typeof EMPTY, effect: 'allow' | 'deny'): Map<string, ReadonlySet<string>> {
+  const permissions = new Map<string, ReadonlySet<string>>();
   for (const { who, path, [effect]: own = [] } of rules)
-    rights.set(`${who}\n${path}`, new Set([...(rights.get(`${who}\n${path}`) ?? []), ...own]));
-  return rights;
+    permissions.set(`${who}\n${path}`, new Set([...(permissions.get(`${who}\n${path}`) ?? []), ...own]));
+  return permissions;
 }
 
 /** Explains why no client can have an identity, or returns null. */

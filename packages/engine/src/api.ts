@@ -126,7 +126,7 @@ export interface SessionStream {
    * If the client has only one request outstanding, sends its response or forwards its write now instead of at the end of the event loop
    * iteration. May be called after `receive` if the sink can send immediately.
    */
-  answerIfAlone?(): void;
+  respondIfAlone?(): void;
   /**
    * Returns true if the leader has not confirmed the session within `ageMs`. In that case, `onConfirmed` is called once, after the next
    * confirmation or when the session ends. It is not called if the stream is already ending. The leader is asked at once, unless
@@ -185,7 +185,7 @@ export interface MembershipCall extends SessionCredentials {
 }
 
 /** An encoded grove.v1.Answer message without its request ID field. */
-export type AnswerBytes = Uint8Array;
+export type ResponseBytes = Uint8Array;
 
 export interface SessionCredentials {
   readonly sessionId: number;
@@ -421,7 +421,7 @@ export interface EngineApi extends PeerEvents {
   readonly clusterId: string;
   /** See `Tree.recipeZnodesZxid`. */
   readonly recipeZnodesZxid: number;
-  call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
+  call(call: UnaryCall, done: (response: ResponseBytes) => void): void;
   /** Reports that another process, which reads the clients' connections, has just resumed after a stall. */
   onFrontEndStalled(): void;
   openSession(

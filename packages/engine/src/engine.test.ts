@@ -86,7 +86,7 @@ describe('a cluster of engines', () => {
       ids.push(client.add({ type: 'getData', path: '/n', watch: false }));
     }
     client.flush();
-    client.answerTo(ids[ids.length - 1] ?? 0);
+    client.responseTo(ids[ids.length - 1] ?? 0);
     expect(client.answers.map(({ id }) => id)).toEqual(ids);
     const read = client.answers.flatMap(({ result }) => (result?.type === 'getData' ? [String.fromCharCode(...result.data)] : []));
     expect(read).toEqual(Array.from({ length: 50 }, (_, at) => String(at + 1)));
@@ -303,7 +303,7 @@ describe('a cluster of engines', () => {
     client.do(create('/e', '', 'ephemeral'));
     const close = client.add({ type: 'close' });
     client.flush();
-    expect(client.answerTo(close).code).toBe(0);
+    expect(client.responseTo(close).code).toBe(0);
     testCluster.clock.until(() => client.ended !== null);
     expect(client.ended?.code).toBe(0);
     expect(new TestClient(testCluster).open(1).do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
@@ -327,7 +327,7 @@ describe('a cluster of engines', () => {
     testCluster.clock.run(1000);
     expect(reader.answers.some((answer) => answer.id === id)).toBe(false);
     testCluster.heal();
-    const response = reader.answerTo(id);
+    const response = reader.responseTo(id);
     expect(response.result?.type === 'getData' && String.fromCharCode(...response.result.data)).toBe('new');
   });
 
@@ -366,7 +366,7 @@ describe('a cluster of engines', () => {
       client.add(create(`/n${at}`, 'v'));
       if (at % 20 === 19) {
         client.flush();
-        client.answerTo(client.nextId - 1);
+        client.responseTo(client.nextId - 1);
       }
     }
     testCluster.replica(down).start();

@@ -19,7 +19,7 @@ import { transferLeadership, transferLeadershipAtShutdown } from './administrati
 import { purgeHistory } from './administration/purge-call';
 import { DISK_FULL, memberStatus, startingStatus } from './administration/status';
 import type {
-  AnswerBytes,
+  ResponseBytes,
   Caller,
   ClientSink,
   Credential,
@@ -47,7 +47,7 @@ import type { EngineOptions } from './options';
 import type { DataDirProgress, EnginePorts, PeerChannel, PeerIdentity, PeerStatus } from './ports';
 import { RETRY_AFTER_MS } from './reads/lease';
 import { REMOVED } from './replica/client-eviction';
-import { failedAnswer } from './responses/failed-answer';
+import { failedResponse } from './responses/failed-response';
 import { Snapshots } from './snapshots/snapshots';
 import { recover, type Recovered } from './startup/startup';
 import { UpgradeGate, storedLevel } from './startup/upgrade-gate';
@@ -244,14 +244,14 @@ export class Engine implements EngineApi {
     return new SessionConnection(context, sink, () => (this.connections -= 1), caller, streamOptions);
   }
 
-  call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
+  call(call: UnaryCall, done: (response: ResponseBytes) => void): void {
     const context = call.allowReadOnly === true ? this.serving : this.servingCalls;
     if (context !== null) {
       context.periodicTasks.onCall();
       context.unary.call(call, done);
       return;
     }
-    done(failedAnswer(0, ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS));
+    done(failedResponse(0, ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS));
   }
 
   onFrontEndStalled(): void {

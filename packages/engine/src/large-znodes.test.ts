@@ -116,8 +116,8 @@ test.each([
   cluster.throttleAll(100);
   const id = writer.add(create('/large', 'x'.repeat(bytes)));
   writer.flush();
-  cluster.clock.until(() => writer.answers.some((answer) => answer.id === id), withinMs);
-  expect([writer.answerTo(id).code, termsOf(cluster)]).toEqual([0, terms]);
+  cluster.clock.until(() => writer.answers.some((response) => response.id === id), withinMs);
+  expect([writer.responseTo(id).code, termsOf(cluster)]).toEqual([0, terms]);
   // No further copy of the write may delay the next one.
   const answeredMs = cluster.clock.nowMs;
   expect(writer.do(create('/after')).code).toBe(0);

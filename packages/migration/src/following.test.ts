@@ -3,7 +3,7 @@ import type { MigrationError } from './migration-error';
 import { FakeEnsemble } from './testing/fake-ensemble';
 import type { FakeLeader, FakeRequest, FakeTransaction } from './testing/fake-leader';
 import type { FakeServer } from './testing/fake-server';
-import { Mirror, refusalOf } from './testing/mirror.testkit';
+import { AppliedCopy, refusalOf } from './testing/copy.testkit';
 import { randomRequest } from './testing/random-requests';
 import { ZooKeeperState } from './zookeeper-state';
 import { zxidOf } from './zxid';
@@ -14,14 +14,14 @@ interface Followed {
   readonly zk: FakeEnsemble;
   readonly servers: readonly [FakeServer, FakeServer, FakeServer];
   readonly state: ZooKeeperState;
-  readonly mirror: Mirror;
+  readonly copy: AppliedCopy;
 }
 
 async function follow(isOld = false): Promise<Followed> {
   const zk = new FakeEnsemble({ isOld });
   zk.write([create('/first')]);
   const state = await ZooKeeperState.load(zk.servers);
-  return { zk, servers: zk.servers as Followed['servers'], state, mirror: new Mirror(state) };
+  return { zk, servers: zk.servers as Followed['servers'], state, copy: new AppliedCopy(state) };
 }
 
 test('a poll returns only net changes', async () => {
@@ -48,43 +48,43 @@ test('a poll reads an amount that depends on the new transactions, not on the lo
 });
 
 test('the final read takes back a tail that only an unreachable server has', async () => {
-  const { zk, servers, state, mirror } = await follow();
+  const { zk, servers, state, copy } = await follow();
   const committed = zk.leader.fork();
   zk.write([{ type: 'delete', path: '/first' }, create('/tail')], [servers[0]]);
-  mirror.apply(await state.poll());
+  copy.apply(await state.poll());
   servers[0].failure = new Error('host is down');
   expect(await state.poll()).toEqual([]);
   expect(state.servers[0]).toMatchObject({ chosen: true, failure: 'host is down' });
-  mirror.apply(await state.finalRead());
-  mirror.expectEqualTo(committed);
+  copy.apply(await state.finalRead());
+  copy.expectEqualTo(committed);
   expect(state.zxidBound).toBe(zk.leader.zxid);
 });
 
 test('a later epoch wins over a longer log, and the bound covers an epoch that was only accepted', async () => {
-  const { zk, servers, state, mirror } = await follow();
+  const { zk, servers, state, copy } = await follow();
   const committed = zk.leader.fork();
   zk.write([create('/tail')], [servers[0]]);
-  mirror.apply(await state.poll());
+  copy.apply(await state.poll());
   zk.leader = committed;
   zk.elect([servers[1], servers[2]]);
   servers[2].setEpoch(2, 7);
-  mirror.apply(await state.finalRead());
-  mirror.expectEqualTo(committed);
+  copy.apply(await state.finalRead());
+  copy.expectEqualTo(committed);
   expect(state.zxidBound).toBe(zxidOf(7, 0));
 });
 
 test('a tail that was overwritten by records of the same length is noticed', async () => {
-  const { zk, servers, state, mirror } = await follow();
+  const { zk, servers, state, copy } = await follow();
   zk.write([create('/old')]);
-  mirror.apply(await state.poll());
+  copy.apply(await state.poll());
   const name = 'log.100000001';
   const other = new FakeEnsemble();
   other.write([create('/first')]);
   other.elect();
   other.write([create('/new')]);
   for (const server of servers) server.files.set(name, other.servers[0]?.files.get(name) ?? Buffer.alloc(0));
-  mirror.apply(await state.poll());
-  mirror.expectEqualTo(other.leader);
+  copy.apply(await state.poll());
+  copy.expectEqualTo(other.leader);
 });
 
 test.each<[string, (followed: Followed) => void]>([
@@ -130,7 +130,7 @@ test('a rollback into the snapshot asks for a reload', async () => {
 });
 
 test('no change is lost when a poll fails', async () => {
-  const { zk, servers, state, mirror } = await follow();
+  const { zk, servers, state, copy } = await follow();
   zk.write([create('/a')]);
   servers[0].files.delete('myid');
   servers[1].failure = new Error('host is down');
@@ -138,8 +138,8 @@ test('no change is lost when a poll fails', async () => {
   for (const server of servers) server.failure = new Error('host is down');
   await expect(state.poll()).rejects.toThrow('host is down');
   servers[2].failure = null;
-  mirror.apply(await state.poll());
-  mirror.expectEqualTo(zk.leader);
+  copy.apply(await state.poll());
+  copy.expectEqualTo(zk.leader);
 });
 
 test('a write or an election after the final read is reported', async () => {
@@ -160,16 +160,16 @@ test.each([false, true])(
       const random = new SeededRandom(seed);
       const followed = await follow(isOld);
       const { zk, servers } = followed;
-      let { state, mirror } = followed;
+      let { state, copy } = followed;
       const read = async (method: 'poll' | 'finalRead'): Promise<void> => {
         const changes = await state[method]().catch(async (error: unknown) => {
           expect((error as MigrationError).code).toBe('reload');
           reloads += 1;
           state = await ZooKeeperState.load(servers);
-          mirror = new Mirror(state);
+          copy = new AppliedCopy(state);
           return state[method]();
         });
-        mirror.apply(changes);
+        copy.apply(changes);
       };
       const write = async (to: readonly FakeServer[]): Promise<FakeTransaction[]> => {
         const transactions = Array.from({ length: random.below(8) }, () => zk.leader.propose(randomRequest(zk.leader, random)));
@@ -197,7 +197,7 @@ test.each([false, true])(
         await write(servers);
         if (random.chance(0.5)) continue;
         await read('finalRead');
-        mirror.expectEqualTo(zk.leader);
+        copy.expectEqualTo(zk.leader);
       }
     }
     // A reload is needed only if every log has a gap since the previous poll.

@@ -4,7 +4,7 @@ import type { LoadProgress } from './progress';
 import { FakeEnsemble } from './testing/fake-ensemble';
 import type { FakeRequest } from './testing/fake-leader';
 import type { FakeServer } from './testing/fake-server';
-import { expectState, refusalOf } from './testing/mirror.testkit';
+import { expectState, refusalOf } from './testing/copy.testkit';
 import { randomRequest } from './testing/random-requests';
 import { encodeFuzzySnapshot, encodeSnapshot } from './testing/snapshot-writer';
 import { ZooKeeperState } from './zookeeper-state';

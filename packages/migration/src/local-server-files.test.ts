@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { localServerFiles } from './local-server-files';
 import { FakeEnsemble } from './testing/fake-ensemble';
-import { expectState, refusalOf } from './testing/mirror.testkit';
+import { expectState, refusalOf } from './testing/copy.testkit';
 import { ZooKeeperState } from './zookeeper-state';
 
 const directory = mkdtempSync(join(tmpdir(), 'grove-migration-'));

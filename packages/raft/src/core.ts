@@ -522,7 +522,7 @@ export class Core {
     this.following = newFollowerState(this.commitIndex);
     if (leaderState !== null) {
       this.restartElectionTimer();
-      for (const read of leaderState.reads.takeAll()) this.answerRead(read.origin, read.token, null);
+      for (const read of leaderState.reads.takeAll()) this.respondToRead(read.origin, read.token, null);
     }
     this.failFollowerReads();
   }
@@ -539,7 +539,7 @@ export class Core {
   }
 
   /** Completes a read index request. An `origin` of 0 means a local request. */
-  answerRead(origin: ReplicaId, token: number, index: number | null): void {
+  respondToRead(origin: ReplicaId, token: number, index: number | null): void {
     if (origin === 0) this.effects.push({ type: 'readReady', token, index });
     else this.send(origin, { type: 'readIndexReply', term: this.term, token, index: index ?? 0 });
   }

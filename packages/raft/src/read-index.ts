@@ -14,7 +14,7 @@ export function requestReadIndex(core: Core, token: number, needsNoIndex: boolea
 
 /** Handles a read index request from a follower. */
 export function onReadIndex(core: Core, from: ReplicaId, message: ReadIndex): void {
-  if (core.leading === null || message.term !== core.term) core.answerRead(from, message.token, null);
+  if (core.leading === null || message.term !== core.term) core.respondToRead(from, message.token, null);
   else core.leading.reads.add(from, message.token);
 }
 
@@ -34,7 +34,7 @@ export function serveReads(core: Core, leading: LeaderState): void {
   for (;;) {
     if (leading.reads.roundInProgress) {
       const confirmed = leading.reads.confirm(confirmedRound(core, leading), core.commitIndex);
-      for (const read of confirmed) core.answerRead(read.origin, read.token, read.index);
+      for (const read of confirmed) core.respondToRead(read.origin, read.token, read.index);
     }
     if (!core.ready || !leading.reads.needsRound || leading.reads.roundInProgress) return;
     beginRound(core, leading);

@@ -75,9 +75,9 @@ export class LockNodeCreator {
   *consumeId({ path, session }: HoldRequest, { requestId }: LockNodeKeys, auth: CallerAuth): Task<IdAlreadyUsed | null> {
     // The result of this `check` operation is irrelevant. The write is sent only so that the cluster records its request ID as used.
     const details = { requestId, ...(session !== undefined && { session, isOwn: true }) };
-    const answer = yield* this.calls.run({ type: 'multi', parts: [{ type: 'check', path, version: null }] }, auth, 'any', details);
-    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP].includes(answer.code)) fail(answer);
-    return answer.code === ErrorCode.BADARGUMENTS ? { takenZxid: answer.zxid } : null;
+    const response = yield* this.calls.run({ type: 'multi', parts: [{ type: 'check', path, version: null }] }, auth, 'any', details);
+    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP].includes(response.code)) fail(response);
+    return response.code === ErrorCode.BADARGUMENTS ? { takenZxid: response.zxid } : null;
   }
 
   private *create({ request, keys, auth, exists }: LockNodeRequest, isNeeded: () => boolean): Task<CreatedLockNode | IdAlreadyUsed> {

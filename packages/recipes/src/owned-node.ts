@@ -1,4 +1,4 @@
-import { ErrorCode, type CreateRequest, type UnaryAnswer } from '@grove/wire';
+import { ErrorCode, type CreateRequest, type UnaryResponse } from '@grove/wire';
 import type { Confirmation, SessionKey } from './confirmation';
 import type { LockNodeKeys } from './lock-node-keys';
 import { CALLER_LEFT } from './lock-path';
@@ -29,7 +29,7 @@ export function* createOwnedNode(
   { keys, auth, own, timeoutMs, isNeeded }: NodeOwner,
   create: Omit<CreateRequest, 'type' | 'kind'>,
   details: CallDetails,
-): Task<{ readonly answer: UnaryAnswer<'create'>; readonly sessionId: number; readonly confirmation: Confirmation | null }> {
+): Task<{ readonly answer: UnaryResponse<'create'>; readonly sessionId: number; readonly confirmation: Confirmation | null }> {
   let [session, confirmation]: [SessionKey | undefined, Confirmation | null] = [own, null];
   if (session === undefined) {
     // The session is created after this time, so it is a safe lower bound for the leader's confirmation.

@@ -8,7 +8,7 @@ import {
   type Operation,
   type RecipeRequest,
   type Stat,
-  type UnaryAnswer,
+  type UnaryResponse,
   type UnaryKind,
 } from '@grove/wire';
 import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
@@ -93,7 +93,7 @@ export class Participant {
     operation: Operation & { readonly type: Kind },
     expected: readonly number[] | 'any' = [],
     details: CallDetails = {},
-  ): Task<UnaryAnswer<Kind>> {
+  ): Task<UnaryResponse<Kind>> {
     const options = { ...(this.own && { session: this.own }), minZxid: this.deps.ports.engine.appliedZxid, ...details };
     return this.deps.calls.run<Kind>(operation, this.auth, expected, options);
   }
@@ -148,8 +148,8 @@ export class Participant {
   /** Uses up the ID, so that a delayed first call creates no znode. Afterwards, `peek` shows the znode if it exists. */
   *consumeId(): Task<void> {
     const parts = [{ type: 'check', path: this.znode, version: null }] as const;
-    const answer = yield* this.call({ type: 'multi', parts }, 'any', { requestId: this.keys.requestId });
-    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP, ErrorCode.SESSIONEXPIRED].includes(answer.code)) fail(answer);
+    const response = yield* this.call({ type: 'multi', parts }, 'any', { requestId: this.keys.requestId });
+    if ([...UNKNOWN_OUTCOME_CODES, ErrorCode.THROTTLEDOP, ErrorCode.SESSIONEXPIRED].includes(response.code)) fail(response);
   }
 
   /** Deletes the caller's znode and its `others`, which needs no permission. Returns false if one of them has changed meanwhile. */

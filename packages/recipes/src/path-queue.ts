@@ -6,7 +6,7 @@ import {
   type Child,
   type GetChildrenResponse,
   type Stat,
-  type UnaryAnswer,
+  type UnaryResponse,
 } from '@grove/wire';
 import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, RecipeServicePorts, Result, CallerAuth } from './ports';
@@ -298,7 +298,7 @@ export class PathQueue {
         withStat: withDetails,
         ...(pageToken === undefined ? {} : { pageToken }),
       };
-      const onResponse = ({ code, message, retryAfterMs, zxid, result }: UnaryAnswer<'getChildren'>): void => {
+      const onResponse = ({ code, message, retryAfterMs, zxid, result }: UnaryResponse<'getChildren'>): void => {
         if (firstZxid === 0) firstZxid = zxid;
         if (result === null) {
           if (code === ErrorCode.NONODE) done({ ok: true, value: { children: [], zxid, exists: false } });

@@ -10,7 +10,7 @@ import {
   type RecipeMethod,
   type RecipeRequest,
   type RecipeResponse,
-  type UnaryAnswer,
+  type UnaryResponse,
   type UnaryKind,
 } from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
@@ -66,13 +66,13 @@ export class RecipeTestCluster {
 
   /** Calls Hold and waits for a successful response. */
   held(replica: number, request: Partial<HoldRequest>, auth = ANONYMOUS_CALLER): HoldResponse {
-    const response = this.answerOf(this.hold(replica, request, auth));
+    const response = this.responseOf(this.hold(replica, request, auth));
     if (!response.ok) throw new Error(`${response.code}: ${response.message}`);
     return response.value;
   }
 
   refused(request: Partial<HoldRequest>, auth = ANONYMOUS_CALLER): { readonly code: number; readonly message: string } {
-    const response = this.answerOf(this.hold(1, request, auth));
+    const response = this.responseOf(this.hold(1, request, auth));
     if (response.ok) throw new Error(`expected an error, got ${response.value.state}`);
     return response;
   }
@@ -91,7 +91,7 @@ export class RecipeTestCluster {
 
   /** Returns the response of a call. Throws an error that has the `code` if the call fails. */
   call<Method extends RecipeMethod>(replica: number, method: Method, fields: Encodable<RecipeRequest<Method>>, auth = ANONYMOUS_CALLER) {
-    const response = this.answerOf(this.start(replica, method, fields, auth));
+    const response = this.responseOf(this.start(replica, method, fields, auth));
     if (!response.ok) throw Object.assign(new Error(response.message), { code: response.code });
     return response.value;
   }
@@ -101,7 +101,7 @@ export class RecipeTestCluster {
     this.holdings.set(replica, this.holdingOf(replica));
   }
 
-  answerOf<T>(call: { readonly answer: Result<T> | null }): Result<T> {
+  responseOf<T>(call: { readonly answer: Result<T> | null }): Result<T> {
     this.cluster.clock.until(() => call.answer !== null);
     if (call.answer === null) throw new Error('no response');
     return call.answer;
@@ -111,8 +111,8 @@ export class RecipeTestCluster {
     operation: Operation & { readonly type: Kind },
     credential = '',
     session = { sessionId: 0, sessionSecret: NO_BYTES as Uint8Array },
-  ): UnaryAnswer<Kind> | null {
-    let response: UnaryAnswer<Kind> | null = null;
+  ): UnaryResponse<Kind> | null {
+    let response: UnaryResponse<Kind> | null = null;
     const credentials = credential === '' ? [] : [{ scheme: 'digest', credential: encodeUtf8(credential) }];
     const call = {
       operation: encodeOperation(operation),

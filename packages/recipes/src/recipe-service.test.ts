@@ -24,7 +24,7 @@ describe('a lock', () => {
     for (const replica of [1, 2, 3])
       expect(world.held(replica, { id: idOf('a'), token: tokenOf(first) })).toMatchObject({ state: 'held', token: tokenOf(first) });
     expect(world.held(2, { id: idOf('a'), token: tokenOf(first), release: true })).toEqual({ state: 'lost', reason: 'released' });
-    const next = world.answerOf(waits);
+    const next = world.responseOf(waits);
     expect(next).toMatchObject({ ok: true, value: { state: 'held', token: tokenOf(second) } });
     expect(tokenOf(second)).toBeGreaterThan(tokenOf(first));
     expect(world.held(3, { id: idOf('b'), release: true })).toMatchObject({ state: 'lost' });
@@ -51,7 +51,7 @@ describe('a lock', () => {
     const waits = world.hold(3, { id: idOf('b'), waitMs: 60_000, timeoutMs: 20_000 });
     world.cluster.clock.run(2_900);
     expect(waits.answer).toBeNull();
-    expect(world.answerOf(waits)).toMatchObject({ value: { state: 'held' } });
+    expect(world.responseOf(waits)).toMatchObject({ value: { state: 'held' } });
     expect(world.held(1, { token: tokenOf(first) })).toMatchObject({ state: 'lost', reason: expect.stringContaining('expired') as string });
     // Without the fencing token, this request looks like the caller's first call. The lock is still reported as lost, because the caller's
     // ID has already been used.
@@ -61,7 +61,7 @@ describe('a lock', () => {
   test('creates one lock node and leaks no session if several replicas receive the same first call', () => {
     const world = new RecipeTestCluster();
     const calls = [1, 2, 3, 1].map((replica) => world.hold(replica, {}));
-    const responses = calls.map((call) => world.answerOf(call));
+    const responses = calls.map((call) => world.responseOf(call));
     const [first] = responses;
     expect(first).toMatchObject({ ok: true, value: { state: 'held' } });
     for (const response of responses) expect(response.ok && tokenOf(response.value)).toBe(first?.ok === true && tokenOf(first.value));
@@ -187,7 +187,7 @@ describe('a grant', () => {
     const waits = world.hold(2, { id: idOf('b'), token });
     const written = world.do({ type: 'create', path: '/result', data: NO_BYTES, kind: 'persistent', sequential: false })?.zxid ?? NaN;
     world.held(1, { id: idOf('a'), release: true });
-    const granted = world.answerOf(waits);
+    const granted = world.responseOf(waits);
     expect(written).toBeGreaterThan(token);
     expect(granted.ok && granted.value.state === 'held' && granted.value.zxid).toBeGreaterThan(written);
   });

@@ -21,7 +21,7 @@ test('P12 a replica that has not applied the deletion does not return HELD', () 
   world.held(stale, { token: tokenOf(held) });
   for (const { id } of world.cluster.replicas) if (id !== stale) world.cluster.partition(stale, id);
   expect(world.do({ type: 'delete', path: znodeOf(held), version: null })?.code).toBe(0);
-  expect(world.answerOf(world.hold(stale, { token: tokenOf(held) }))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
+  expect(world.responseOf(world.hold(stale, { token: tokenOf(held) }))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
 });
 
 test('P12 renewal fails if the lock node was deleted and recreated with the same name', () => {
@@ -111,7 +111,7 @@ describe("P12 under the caller's rate limit", () => {
     const world = new RecipeTestCluster({ identityRateMax: 50 });
     const token = tokenOf(world.held(1, {}, auth));
     const calls = Array.from({ length: 500 }, () => world.hold(1, { token }, auth));
-    expect(calls.filter((call) => world.answerOf(call).ok).length).toBeLessThan(100);
+    expect(calls.filter((call) => world.responseOf(call).ok).length).toBeLessThan(100);
   });
 });
 
@@ -122,7 +122,7 @@ test("P12 refuses a path that Curator's LeaderLatch leads, also if the latch arr
   const racing = world.hold(1, { election: true });
   world.do(latch);
   const refusal = { ok: false, code: ErrorCode.BADARGUMENTS, message: expect.stringContaining('LeaderLatch') as string };
-  expect(world.answerOf(racing)).toMatchObject(refusal);
+  expect(world.responseOf(racing)).toMatchObject(refusal);
   expect(world.refused({ id: idOf('b'), election: true })).toMatchObject(refusal);
   expect(world.children('/lock')).toEqual(expect.arrayContaining([expect.stringMatching(/-latch--lock-0000000001$/)]));
 });
@@ -159,9 +159,9 @@ describe.each([
   test('refuses a first call that the permit overtakes, and its retry', () => {
     const racing = world.hold(1, {});
     create(permit);
-    expect(world.answerOf(racing)).toMatchObject(refusal);
+    expect(world.responseOf(racing)).toMatchObject(refusal);
     expect(world.children('/lock')).toHaveLength(2);
-    expect(world.answerOf(world.hold(2, {}))).toMatchObject(refusal);
+    expect(world.responseOf(world.hold(2, {}))).toMatchObject(refusal);
   });
 
   test('keeps a lock that was granted before the permit, on every replica', () => {

@@ -101,7 +101,7 @@ test.each<[string, number, readonly AccessUser[]]>([
   const token = tokenOf(world.held(1, {}, ANN));
   change(users, []);
   world.cluster.untilConverged();
-  expect(world.answerOf(world.hold(replica, { id: idOf('other'), token, release: true }, ANN)).ok).toBe(false);
+  expect(world.responseOf(world.hold(replica, { id: idOf('other'), token, release: true }, ANN)).ok).toBe(false);
   expect(world.held(replica, { token, release: true }, ANN)).toEqual({ state: 'lost', reason: 'released' });
   expect(world.held(3, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
 });
@@ -246,7 +246,7 @@ describe("in the caller's own session", () => {
     ann.disconnect();
     clock.run(1_500);
     const renewed = tokenFor(10_000);
-    expect(world.answerOf(world.start(2, 'ReleaseItem', worker, renewed))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
+    expect(world.responseOf(world.start(2, 'ReleaseItem', worker, renewed))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
     ann.caller = { identities: [], ...renewed.caller };
     ann.attach(2);
     clock.run(100);

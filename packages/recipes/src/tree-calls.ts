@@ -1,4 +1,4 @@
-import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryAnswer, type UnaryKind } from '@grove/wire';
+import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryResponse, type UnaryKind } from '@grove/wire';
 import type { RecipeServicePorts, CallerAuth } from './ports';
 import { awaiting, fail, type Task } from './task';
 
@@ -15,7 +15,7 @@ export interface CallDetails {
   readonly quotaWarnsOnly?: boolean;
   /** Sent in place of the operation's own encoding. */
   readonly operation?: Uint8Array;
-  /** Receives the encoded answer, which has the results of a failed multi. */
+  /** Receives the encoded response, which has the results of a failed multi. */
   readonly onAnswer?: (bytes: Uint8Array) => void;
 }
 
@@ -28,7 +28,7 @@ export class TreeCalls {
   do<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
     auth: CallerAuth,
-    done: (response: UnaryAnswer<Kind>) => void,
+    done: (response: UnaryResponse<Kind>) => void,
     { session, onAnswer, ...details }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
@@ -58,9 +58,9 @@ export class TreeCalls {
     auth: CallerAuth,
     expected: readonly number[] | 'any',
     details?: CallDetails,
-  ): Task<UnaryAnswer<Kind>> {
-    const answer = yield* awaiting<UnaryAnswer<Kind>>((resume) => this.do(operation, auth, resume, details));
-    return answer.code === ErrorCode.OK || expected === 'any' || expected.includes(answer.code) ? answer : fail(answer);
+  ): Task<UnaryResponse<Kind>> {
+    const response = yield* awaiting<UnaryResponse<Kind>>((resume) => this.do(operation, auth, resume, details));
+    return response.code === ErrorCode.OK || expected === 'any' || expected.includes(response.code) ? response : fail(response);
   }
 
   /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */

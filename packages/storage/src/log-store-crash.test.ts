@@ -211,19 +211,19 @@ test.each([
   const turns = runFor(SHORT, Infinity, true, journaled).ran;
   for (let turn = 0; turn <= turns; turn++) {
     for (const keep of ['none', 'all'] as const) {
-      for (let openTurn = 0; ; openTurn++) {
+      for (let openTick = 0; ; openTick++) {
         const { machine, started, completed } = runFor(SHORT, turn, true, journaled);
         crash(machine, keep, keep, keep);
         beginOpen(machine, () => undefined);
         let ran = 0;
-        while (ran < openTurn && machine.queue.runOne()) ran += 1;
-        crash(machine, openTurn % 2 === 0 ? 'none' : 'all', openTurn % 3 === 0 ? 'all' : 'none', openTurn % 5 === 0 ? 'all' : 'none');
+        while (ran < openTick && machine.queue.runOne()) ran += 1;
+        crash(machine, openTick % 2 === 0 ? 'none' : 'all', openTick % 3 === 0 ? 'all' : 'none', openTick % 5 === 0 ? 'all' : 'none');
         expectOneOf(
           open(machine),
           SHORT.contents.slice(completed, started + 1),
-          `turn ${turn}, keep ${keep}, turn ${openTurn} of the start`,
+          `turn ${turn}, keep ${keep}, turn ${openTick} of the start`,
         );
-        if (ran < openTurn) break;
+        if (ran < openTick) break;
       }
     }
   }

@@ -192,21 +192,21 @@ test('S04 S14 power loss at any callback of any operation keeps acknowledged sna
 test('power loss at any callback of crash recovery keeps intact snapshots and exposes no partial one', () => {
   const turns = runFor(Infinity).ran;
   for (let turn = 0; turn <= turns; turn++) {
-    for (let openTurn = 0; ; openTurn++) {
+    for (let openTick = 0; ; openTick++) {
       const { machine, acknowledged } = runFor(turn);
       // Let all unsynced writes survive the crash. Losing some of them would be equivalent to crashing at an earlier point.
       machine.kv.crash('all');
       SnapshotStore.open(machine.kv, { kept: 2, onError: () => undefined }, () => undefined);
       let ran = 0;
-      while (ran < openTurn && machine.queue.runOne()) ran += 1;
-      machine.kv.crash(openTurn % 2 === 0 ? 'none' : 'all');
+      while (ran < openTick && machine.queue.runOne()) ran += 1;
+      machine.kv.crash(openTick % 2 === 0 ? 'none' : 'all');
       const store = open(machine);
-      const at = `turn ${turn}, turn ${openTurn} of the start`;
+      const at = `turn ${turn}, turn ${openTick} of the start`;
       const intact = intactSnapshots(machine, store, at);
       expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: intact });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
       expect({ at, newest: (intact[0] ?? 0) >= Math.min(before, STEPS[acknowledged]?.newest ?? before) }).toEqual({ at, newest: true });
-      if (ran < openTurn) break;
+      if (ran < openTick) break;
     }
   }
 });

@@ -7,7 +7,7 @@ const NOBODY: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
 /** The schemes of the identities to which the `auth` scheme does not expand. */
 const UNAUTHENTICATED = new Set(['world', 'ip', 'role', 'group']);
 /** A temporary ACL grants all permissions in these two overlapping entries. A later run recognizes it by that unusual form. */
-const TEMPORARY_RIGHTS = [Right.admin | Right.read | Right.write, Right.admin | Right.create | Right.delete] as const;
+const TEMPORARY_PERMISSIONS = [Right.admin | Right.read | Right.write, Right.admin | Right.create | Right.delete] as const;
 
 export function isSameIdentity(one: Identity, other: Identity): boolean {
   return one.scheme === other.scheme && one.id === other.id;
@@ -54,22 +54,22 @@ export function commonAcl(one: readonly Acl[], other: readonly Acl[]): Acl[] {
  * Returns `acl` with additional permissions for the caller, or null if they would expose the znode to others. Digest entries are omitted,
  * because the admin permission would let the caller read their hashes.
  */
-export function withCaller(acl: readonly Acl[], caller: readonly Identity[], rights: readonly number[]): Acl[] | null {
+export function withCaller(acl: readonly Acl[], caller: readonly Identity[], permissions: readonly number[]): Acl[] | null {
   // Several clients can share an address, so it is used only if the znode is readable without a login.
   const isPublic = acl.some((entry) => (entry.rights & Right.read) !== 0 && ['world', 'ip'].includes(entry.identity.scheme));
   const isAuthenticated = caller.some(({ scheme }) => !UNAUTHENTICATED.has(scheme));
   const identity = isAuthenticated ? { scheme: 'auth', id: '' } : caller.find(({ scheme }) => isPublic && scheme === 'ip');
   if (identity === undefined) return null;
-  return [...acl.filter((entry) => entry.identity.scheme !== 'digest'), ...rights.map((each) => ({ rights: each, identity }))];
+  return [...acl.filter((entry) => entry.identity.scheme !== 'digest'), ...permissions.map((each) => ({ rights: each, identity }))];
 }
 
 /** Returns the ACL under which the caller can create the children of a znode whose final ACL forbids that. */
 export function temporaryAcl(final: readonly Acl[], caller: readonly Identity[]): Acl[] | null {
-  return withCaller(final, caller, TEMPORARY_RIGHTS);
+  return withCaller(final, caller, TEMPORARY_PERMISSIONS);
 }
 
 export function isTemporaryAcl(acl: readonly Acl[]): boolean {
-  const [first, second] = TEMPORARY_RIGHTS;
+  const [first, second] = TEMPORARY_PERMISSIONS;
   return acl.some(
     (one) => one.rights === first && acl.some((other) => other.rights === second && isSameIdentity(one.identity, other.identity)),
   );

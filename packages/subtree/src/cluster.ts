@@ -202,9 +202,9 @@ export class Cluster {
 
   private async execute(request: Request): Promise<Answer> {
     for (let remainingMs = this.connection.throttledMsMax; ;) {
-      const answer = await this.connection.execute(request);
-      if (answer.code !== ErrorCode.THROTTLEDOP || remainingMs <= 0) return answer;
-      const pauseMs = Math.min(remainingMs, Math.max(answer.retryAfterMs, THROTTLED_MS_MIN));
+      const response = await this.connection.execute(request);
+      if (response.code !== ErrorCode.THROTTLEDOP || remainingMs <= 0) return response;
+      const pauseMs = Math.min(remainingMs, Math.max(response.retryAfterMs, THROTTLED_MS_MIN));
       remainingMs -= pauseMs;
       await this.connection.sleep(pauseMs);
     }

@@ -96,11 +96,11 @@ class World {
       execute: (operation) => {
         this.executed.push(operation);
         this.beforeWrite(operation);
-        const answer =
+        const response =
           operation.type === 'whoAmI' || operation.type === 'exists'
             ? this.driver.read(operation, { sessionId: 0, identities: this.caller })
             : this.driver.write(operation, { caller: this.caller }).answer;
-        return Promise.resolve({ retryAfterMs: 0, ...answer } as Answer);
+        return Promise.resolve({ retryAfterMs: 0, ...response } as Answer);
       },
     });
     const defaults = { path: '/app', dryRun: false, overwrite: false, deleteNewer: false, previewedZxid: 0, withoutDescendants: false };

@@ -9,7 +9,7 @@ export const Feature = {
   /** A znode may have null data, which is distinct from empty data. */
   absentData: 2,
   /** An ACL entry may grant no permissions. */
-  emptyRights: 2,
+  emptyPermissions: 2,
   /** A write may request a warning instead of an error when it exceeds a hard quota. */
   quotaWarnsOnly: 2,
   /**

@@ -17,12 +17,12 @@ export const MULTI_READ_BYTES_MAX = 1024 * 1024;
  * A session's writes are rejected while its unacknowledged responses exceed this many bytes. The limit exists because a session, including
  * those responses, is stored as a single snapshot record, which must fit in one peer message.
  */
-export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
+export const STORED_RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * A multi that contains reads is rejected while the unacknowledged responses of all sessions exceed this many bytes. Only such a multi can
  * have a response that is much larger than its request.
  */
-export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
+export const ALL_STORED_RESPONSE_BYTES_MAX = 512 * 1024 * 1024;
 /** Maximum size of a page of children or of a subtree. A page with a single znode may be larger. */
 export const PAGE_BYTES_MAX = 512 * 1024;
 /** Maximum number of znodes per page, even if the request asks for more. Encoding a full page takes a few milliseconds. */

@@ -20,7 +20,7 @@ import { Field, NumberField } from './memory/znode-columns';
 import { AccessChanges } from './operations/access-changes';
 import { AccessCheck, Permission } from './operations/access-check';
 import { AccessOperations } from './operations/access-operations';
-import { AnswerEncoder } from './operations/answer-encoder';
+import { ResponseEncoder } from './operations/response-encoder';
 import { CallerViews } from './operations/caller-views';
 import { CommandExecutor } from './operations/command-executor';
 import { MultiExecutor } from './operations/multi-executor';
@@ -43,7 +43,7 @@ import { estimateMemory } from './state/memory-usage';
 import { REQUEST_ID_BYTES, SMALL_RESPONSE_BYTES_MAX, STORED_APART, type OperationHash, type RequestIdView } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState } from './state/tree-state';
-import { ALL_STORED_ANSWER_BYTES_MAX, STORED_ANSWER_BYTES_MAX } from './tree-limits';
+import { ALL_STORED_RESPONSE_BYTES_MAX, STORED_RESPONSE_BYTES_MAX } from './tree-limits';
 import type {
   CacheLimits,
   ChangeValues,
@@ -87,7 +87,7 @@ export class Tree {
   readonly imports: ImportView;
   private readonly state: TreeState;
   private readonly decoder = new OperationReader();
-  private readonly encoder: AnswerEncoder;
+  private readonly encoder: ResponseEncoder;
   private readonly access: AccessCheck;
   private readonly commands: CommandExecutor;
   private readonly accessOperations: AccessOperations;
@@ -115,7 +115,7 @@ export class Tree {
     this.access = new AccessCheck(state.store);
     this.audit = new OperationAudit(state, this.access);
     this.callers = new CallerViews(state.sessions, this.access, this.decoder);
-    this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules, state);
+    this.encoder = new ResponseEncoder(state.store.columns, state.store.arena, this.access.rules, state);
     this.commands = new CommandExecutor(state, this.access);
     this.sessionEntries = new SessionExecutor(state, this.commands);
     this.accessChanges = new AccessChanges(state);
@@ -450,9 +450,9 @@ export class Tree {
   }
 
   /** Returns the response to a session's write until the client acknowledges it, or null. The view is valid until the next `apply`. */
-  storedAnswer(sessionId: number, sequence: number): Uint8Array | null {
-    const answers = this.state.sessions.get(sessionId)?.answers;
-    return answers?.find(sequence) === true ? answers.foundBytes : null;
+  storedResponse(sessionId: number, sequence: number): Uint8Array | null {
+    const responses = this.state.sessions.get(sessionId)?.answers;
+    return responses?.find(sequence) === true ? responses.foundBytes : null;
   }
 
   /** Returns true if the session exists and has this secret hash. */
@@ -709,7 +709,7 @@ export class Tree {
     this.sessionEntries.saver?.beforeSessionChange(session);
     if (entry.kind === EntryKind.noop) {
       this.reject(zxid, entry.refusalCode, outcome);
-    } else if (session.answers.byteLength > STORED_ANSWER_BYTES_MAX) {
+    } else if (session.answers.byteLength > STORED_RESPONSE_BYTES_MAX) {
       this.reject(zxid, ErrorCode.THROTTLEDOP, outcome);
     } else {
       this.perform(zxid, entry, session, outcome);
@@ -835,7 +835,7 @@ export class Tree {
   }
 
   private responseBytesMaxOf({ responseBytesMax = 0 }: EntryView): number {
-    const fixedMax = this.options.maxStoredAnswerBytes ?? ALL_STORED_ANSWER_BYTES_MAX;
+    const fixedMax = this.options.maxStoredResponseBytes ?? ALL_STORED_RESPONSE_BYTES_MAX;
     return responseBytesMax !== 0 && this.state.featureLevel >= Feature.responseLimit ? Math.min(fixedMax, responseBytesMax) : fixedMax;
   }
 

@@ -75,8 +75,8 @@ export interface PolicyView {
   readonly zxid: number;
   readonly users: ReadonlyMap<string, AccessUser>;
   readonly document: AccessPolicy;
-  /** Returns the roots of the subtrees in which all callers of an audience have at least one of the `rights`. */
-  openPaths(audience: 'anonymous' | 'authenticated', rights: number): string[];
+  /** Returns the roots of the subtrees in which all callers of an audience have at least one of the `permissions`. */
+  openPaths(audience: 'anonymous' | 'authenticated', permissions: number): string[];
 }
 
 /** A write or a denied request, for the audit log. Instances are reused. */
@@ -131,8 +131,8 @@ export interface SessionView {
   /** Number of ephemeral znodes that the session owns. */
   readonly ephemeralCount: number;
   /** Number of responses that are stored until the client acknowledges them. Admission control limits the stored responses. */
-  readonly storedAnswerCount: number;
-  readonly storedAnswerBytes: number;
+  readonly storedResponseCount: number;
+  readonly storedResponseBytes: number;
 }
 
 /** The ephemeral znodes of one session. */
@@ -237,8 +237,8 @@ export interface TreeOptions {
    */
   readonly maxDataBytes: number;
   readonly maxMultiParts: number;
-  /** Limit on the stored responses of all sessions. Defaults to ALL_STORED_ANSWER_BYTES_MAX. */
-  readonly maxStoredAnswerBytes?: number;
+  /** Limit on the stored responses of all sessions. Defaults to ALL_STORED_RESPONSE_BYTES_MAX. */
+  readonly maxStoredResponseBytes?: number;
   readonly historyMaxBytes: number;
   /** Size of the cache of changed values, which may differ between replicas. If absent or 0, no values are kept. */
   readonly valueHistoryMaxBytes?: number;

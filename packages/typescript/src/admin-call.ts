@@ -52,7 +52,7 @@ const failureCodes = {
   unsupported: ErrorCode.UNIMPLEMENTED,
 } as const;
 
-export const ANSWER_MS = 5_000;
+export const RESPONSE_MS = 5_000;
 
 /** The calls that may still take effect after an abort. */
 const CHANGES: readonly Method[] = ['InitializeCluster', 'TransferLeadership', 'TerminateSession'];
@@ -75,7 +75,7 @@ export async function adminCall<M extends Method>(
   const { signal } = options;
   // These two requests have no field for credentials, so they do not wait for a token source.
   const auth = method === 'Status' || method === 'GetServerInfo' ? [] : options.auth;
-  const timeoutMs = numberOf(options.timeoutMs ?? ANSWER_MS);
+  const timeoutMs = numberOf(options.timeoutMs ?? RESPONSE_MS);
   const deadlineMs = Date.now() + timeoutMs;
   const request = { fields, call: { ...call, credentials: await credentialsWithin(auth, timeoutMs, signal) } };
   signal?.throwIfAborted();

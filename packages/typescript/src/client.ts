@@ -60,7 +60,7 @@ import { changed, created, deleted, done, found, listed, outcomesOf, read, store
 import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
 import { GroveError, type RequestCallback, type SessionCore, type SessionState, type StateListener, type WatchListener } from './session';
 import { SessionAuth } from './session-auth';
-import { ANSWER_MS } from './admin-call';
+import { RESPONSE_MS } from './admin-call';
 import { update, type Updater } from './update';
 import { watchStream, type WatchStream, type WatchStreamOptions } from './watch-stream';
 
@@ -520,7 +520,7 @@ export class GroveClient implements AsyncDisposable {
         await this.sync();
         const { endpoint } = this;
         if (endpoint === null) continue;
-        await closeAbandonedSession(previous.core, endpoint, this.streamOptions.credentials, ANSWER_MS, this.closing);
+        await closeAbandonedSession(previous.core, endpoint, this.streamOptions.credentials, RESPONSE_MS, this.closing);
         await this.sync();
         return;
       } catch (error) {

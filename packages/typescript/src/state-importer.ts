@@ -1,6 +1,6 @@
 import { ErrorCode, type ImportBatch } from '@grove/wire';
 import { abortedWriteError } from './aborted-write';
-import { ANSWER_MS, type MembershipOptions } from './admin-call';
+import { RESPONSE_MS, type MembershipOptions } from './admin-call';
 import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints, type Endpoints } from './endpoints';
 import { withFailover } from './failover';
@@ -43,7 +43,7 @@ export class StateImporter {
    */
   async send(batch: ImportBatch): Promise<number> {
     const { pool } = this;
-    const { attemptTimeoutMs = ANSWER_MS, timeoutMs = TIMEOUT_MS, onRetry, auth, signal, clusterId } = this.options;
+    const { attemptTimeoutMs = RESPONSE_MS, timeoutMs = TIMEOUT_MS, onRetry, auth, signal, clusterId } = this.options;
     const untilMs = Date.now() + timeoutMs;
     const request = { fields: batch, call: { credentials: await credentialsWithin(auth, timeoutMs, signal) } };
     signal?.throwIfAborted();

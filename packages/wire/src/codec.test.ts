@@ -98,7 +98,7 @@ test('unknown kinds, watcher types and parts are rejected, except that a Stat re
     nested(1, (writer) => writer.integerField(9, unknown)),
   );
   expect(result).toMatchObject({ stat: { kind: 'unknown' } });
-  expect(() => wire.encodeAnswer({ zxid: 1, code: 0, ...(result && { result }) })).toThrow(RangeError);
+  expect(() => wire.encodeResponse({ zxid: 1, code: 0, ...(result && { result }) })).toThrow(RangeError);
   expect(wire.decodeResult('exists', v1.ExistsResponse.encode({ stat: {} }).finish())).toMatchObject({ stat: { kind: 'persistent' } });
 });
 
@@ -107,12 +107,12 @@ test.each(seeds)('random responses round-trip, including through the generated c
   for (const result of results()) {
     const zxid = id();
     const code = int32();
-    for (const answer of [wire.encodeAnswer({ zxid, code, message: 'why', retryAfterMs: 20, result })].flatMap((bytes) => [
+    for (const response of [wire.encodeResponse({ zxid, code, message: 'why', retryAfterMs: 20, result })].flatMap((bytes) => [
       bytes,
       reencode(v1.Answer, bytes),
     ])) {
       const builder = new wire.SessionResponseBuilder();
-      builder.answer(77, answer);
+      builder.answer(77, response);
       const frame = builder.take();
       let seen = 0;
       const known = wire.visitSessionResponse(frame, {
@@ -252,7 +252,8 @@ test.each([true, false])('server frames are decoded in the order in which they w
     expect(
       wire.visitSessionResponse(bytes, {
         onStarted: (item) => calls.push(plain(item)),
-        onAnswer: (_, answer) => calls.push([answer.id, answer.zxid, answer.code, answer.message, answer.retryAfterMs, answer.resultField]),
+        onAnswer: (_, response) =>
+          calls.push([response.id, response.zxid, response.code, response.message, response.retryAfterMs, response.resultField]),
         onEvent: ({ type, path, zxid, ...details }) => calls.push(plain([type, path, zxid, details])),
         onPong: (...pong) => calls.push(pong),
         onBookmark: (zxid, cursor) => calls.push([zxid, [...cursor]]),
@@ -302,7 +303,7 @@ describe('unary calls', () => {
   test.each(seeds)('responses include the zxid (seed %d)', (seed) => {
     for (const result of randomValues(seed).results()) {
       if (!isUnary(result.type)) continue;
-      const unary = wire.answerToUnaryResponse(result.type, wire.encodeAnswer({ zxid: 99, code: 0, result }));
+      const unary = wire.toUnaryResponse(result.type, wire.encodeResponse({ zxid: 99, code: 0, result }));
       expect(unary).toMatchObject({ code: 0, message: '', zxid: 99, retryAfterMs: 0 });
       expect(wire.decodeUnaryResponse(result.type, unary?.response ?? new Uint8Array(0))).toEqual({ zxid: 99, result });
     }
@@ -317,8 +318,8 @@ describe('unary calls', () => {
   });
 
   test('rejects a response to a different operation', () => {
-    expect(wire.answerToUnaryResponse('create', wire.encodeAnswer({ zxid: 1, code: 0, result: { type: 'delete' } }))).toBeNull();
-    expect(wire.answerToUnaryResponse('create', wire.encodeAnswer({ zxid: 1, code: -110, message: 'there' }))).toMatchObject({
+    expect(wire.toUnaryResponse('create', wire.encodeResponse({ zxid: 1, code: 0, result: { type: 'delete' } }))).toBeNull();
+    expect(wire.toUnaryResponse('create', wire.encodeResponse({ zxid: 1, code: -110, message: 'there' }))).toMatchObject({
       code: -110,
       message: 'there',
       zxid: 1,

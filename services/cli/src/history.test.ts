@@ -183,9 +183,9 @@ describe('restore', () => {
     [null, [], 1, 0],
     ['n', ['--yes'], 0, 1],
     ['y', ['--dry-run'], 0, 0],
-  ])('at a terminal, with the answer %j and %j, exits with %d after %d restores', async (answer, flags, code, count) => {
+  ])('at a terminal, with the answer %j and %j, exits with %d after %d restores', async (response, flags, code, count) => {
     serve(['create']);
-    expect((await cli.run(['restore', '/a', '--at', '3', ...flags], { ask: () => Promise.resolve(answer) })).code).toBe(code);
+    expect((await cli.run(['restore', '/a', '--at', '3', ...flags], { ask: () => Promise.resolve(response) })).code).toBe(code);
     expect(writes()).toHaveLength(count);
   });
 
@@ -220,9 +220,9 @@ describe('restore', () => {
       [['what?'], [], 1, []],
       [['y'], ['--exact'], 0, [4]],
       [[], ['--yes'], 1, [4]],
-    ])('at a terminal, with the answers %j and %j, exits with %d after restoring %j', async (answers, flags, code, zxids) => {
+    ])('at a terminal, with the answers %j and %j, exits with %d after restoring %j', async (responses, flags, code, zxids) => {
       serveDeletion(7);
-      const left = [...answers];
+      const left = [...responses];
       const result = await cli.run(['restore', '/a', '--at', '4', ...flags], { ask: () => Promise.resolve(left.shift() ?? null) });
       expect([result.code, writes(), left]).toMatchObject([code, zxids.map((zxid) => ({ at: { zxid } })), []]);
     });

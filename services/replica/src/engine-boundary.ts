@@ -52,8 +52,8 @@ class GuardedStream implements Required<SessionStream> {
     this.guard(() => this.stream.drained?.());
   }
 
-  answerIfAlone(): void {
-    this.guard(() => this.stream.answerIfAlone?.());
+  respondIfAlone(): void {
+    this.guard(() => this.stream.respondIfAlone?.());
   }
 
   awaitsConfirmation(ageMs: number, onConfirmed: () => void, isUrgent?: boolean): boolean {

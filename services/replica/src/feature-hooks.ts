@@ -67,7 +67,7 @@ export interface ReplicaFeature {
   /** Called with every readiness check, at least once per second. */
   poll?(): void;
   /** Answers a request on `--http-port` that the core does not serve. Returns null for a path that the feature does not serve either. */
-  answerHttp?(path: string): Promise<Reply | null>;
+  respondToHttp?(path: string): Promise<Reply | null>;
 
   /** Shutdown: the core is about to drain its clients. */
   beforeDrain?(): void;

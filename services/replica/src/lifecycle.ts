@@ -157,7 +157,7 @@ export class Replica {
         limitation: () => this.engine?.status().limitation ?? null,
         readinessLines: () => [...this.readinessChecks().map(checkLine), ...this.certificates.lines()],
         status: () => (this.engine === null || this.stage === 'starting' ? null : statusReport(this.engine)),
-        other: (path) => this.answerHttp(path),
+        other: (path) => this.respondToHttp(path),
       },
       this.metrics.refusalCounter('http'),
     );
@@ -352,9 +352,9 @@ export class Replica {
     return new WorkerPool(configuration, logger, onFailure, plaintext, refused, addressLimit, () => this.engine?.onFrontEndStalled());
   }
 
-  private async answerHttp(path: string): Promise<Reply | null> {
+  private async respondToHttp(path: string): Promise<Reply | null> {
     for (const feature of this.features) {
-      const reply = (await feature.answerHttp?.(path)) ?? null;
+      const reply = (await feature.respondToHttp?.(path)) ?? null;
       if (reply !== null) return reply;
     }
     return null;

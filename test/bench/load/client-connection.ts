@@ -23,7 +23,7 @@ class ClientConnection implements LoadConnection {
     const { responses, failures } = this;
     this.responses = 0;
     this.failures = 0;
-    this.events.onAnswers(responses, failures);
+    this.events.onResponses(responses, failures);
   };
 
   constructor(

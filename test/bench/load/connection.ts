@@ -14,7 +14,7 @@ export interface ZnodeSet {
  */
 export interface ConnectionEvents {
   /** Called once per chunk of network input, with the number of responses and how many of them are errors. */
-  onAnswers(count: number, failures: number): void;
+  onResponses(count: number, failures: number): void;
   /** Called if the connection closes unexpectedly. */
   onLost(error: Error): void;
   /** Called with the number of watch events received. */

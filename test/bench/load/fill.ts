@@ -51,7 +51,7 @@ async function createAll(
     const open = async (): Promise<void> => {
       for (let n = 0; n < lanes.count; n++) {
         const events = {
-          onAnswers: (count: number, failures: number): void => {
+          onResponses: (count: number, failures: number): void => {
             const connection = connections[n];
             inFlight -= count;
             counters.answers(count, failures, performance.now());

@@ -7,7 +7,7 @@ import { openLoad } from './run';
 /** Each session stays just below the server's limit of 10,000 outstanding requests. */
 const REQUESTS = { sessions: 4, outstanding: 9_000 };
 const CONCURRENT_LOGINS = 16;
-const IGNORED: ConnectionEvents = { onAnswers: () => undefined, onLost: () => undefined };
+const IGNORED: ConnectionEvents = { onResponses: () => undefined, onLost: () => undefined };
 
 /** Misbehaves until `stopped` resolves, without backing off after errors. */
 export async function flood(job: FloodJob, report: (message: JobReport) => void, stopped: Promise<void>): Promise<JobReport> {

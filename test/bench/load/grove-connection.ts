@@ -30,7 +30,7 @@ const OPERATION_GET_CHILDREN = 34;
 const ITEM_TAG = tag(1, BYTES);
 const CLUSTER_ID_TAG = tag(15, BYTES);
 const ITEM_STARTED = tag(1, BYTES);
-const ITEM_ANSWER = tag(2, BYTES);
+const ITEM_RESPONSE = tag(2, BYTES);
 const ITEM_EVENT = tag(3, BYTES);
 const ITEM_ENDED = tag(6, BYTES);
 const CODE_TAG = tag(3, VARINT);
@@ -61,8 +61,8 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
       endpoint,
       znodes,
       {
-        onAnswers: (count, failures) => {
-          if (started) events.onAnswers(count, failures);
+        onResponses: (count, failures) => {
+          if (started) events.onResponses(count, failures);
           else if (failures === 0) start();
         },
         onLost,
@@ -215,8 +215,8 @@ class GroveConnection implements LoadConnection {
       const itemEnd = reader.varint() + reader.at;
       const kind = reader.varint();
       reader.varint();
-      if (kind === ITEM_ANSWER) {
-        const code = reader.answerCode(itemEnd);
+      if (kind === ITEM_RESPONSE) {
+        const code = reader.responseCode(itemEnd);
         responses++;
         if (code !== 0 && code !== NODEEXISTS && code !== NONODE) failures++;
         this.acknowledge();
@@ -230,7 +230,7 @@ class GroveConnection implements LoadConnection {
       reader.at = itemEnd;
     }
     if (watchEvents > 0) this.events.onWatchEvents?.(watchEvents);
-    if (responses > 0 && this.closing === null) this.events.onAnswers(responses, failures);
+    if (responses > 0 && this.closing === null) this.events.onResponses(responses, failures);
   }
 
   private acknowledge(): void {
@@ -297,7 +297,7 @@ class FrameReader {
    * Returns the status code of the `Answer` message at the current position. Assumes that the message's fields are encoded in order of
    * field number.
    */
-  answerCode(end: number): number {
+  responseCode(end: number): number {
     while (this.at < end) {
       const field = this.varint();
       if (field === CODE_TAG) {

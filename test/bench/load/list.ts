@@ -10,7 +10,7 @@ export async function list(job: ListJob): Promise<JobReport> {
     job,
     0,
     { paths: [], data: Buffer.alloc(0) },
-    { onAnswers: (_count, failures) => onResponse(failures), onLost: (error) => lost(error) },
+    { onResponses: (_count, failures) => onResponse(failures), onLost: (error) => lost(error) },
   );
   for (let call = 0; call < job.calls; call++) {
     const sentMs = performance.now();

@@ -43,7 +43,7 @@ export class LoadSession implements ConnectionEvents {
     return this.inFlight === 0;
   }
 
-  onAnswers(count: number, failures: number): void {
+  onResponses(count: number, failures: number): void {
     const nowMs = performance.now();
     for (let n = 0; n < count; n++) {
       this.counters.latency.count(nowMs - (this.sentAtMs[this.oldest] ?? nowMs));

@@ -115,7 +115,7 @@ class EndpointProbe {
       let started = false;
       let lost = false;
       const events = {
-        onAnswers: (count: number, failures: number): void => {
+        onResponses: (count: number, failures: number): void => {
           const answeredMs = nowOfMachineMs();
           const completedSentMs = sentMs.splice(0, count);
           // The callback does not identify which writes failed, so ignore the whole batch if any write in it failed.
@@ -147,7 +147,7 @@ class EndpointProbe {
   private call(): void {
     const sentMs = nowOfMachineMs();
     const events = {
-      onAnswers: (_count: number, failures: number): void => {
+      onResponses: (_count: number, failures: number): void => {
         if (failures === 0) this.accept(sentMs, nowOfMachineMs());
       },
       onLost: (): void => undefined,

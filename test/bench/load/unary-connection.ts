@@ -38,7 +38,7 @@ function connectUnary(methods: UnaryMethods): Connect {
           const options = { deadline: Date.now() + CALL_MS };
           const call = client.makeUnaryRequest<Buffer, Buffer>(method, identity, identity, request, options, (error) => {
             under.delete(call);
-            events.onAnswers(1, error === null || (error.code as number) === ALREADY_EXISTS ? 0 : 1);
+            events.onResponses(1, error === null || (error.code as number) === ALREADY_EXISTS ? 0 : 1);
           });
           under.add(call);
         }

@@ -49,13 +49,13 @@ class Crowd {
     const { sessions } = this.job;
     const znodes = { paths: [WATCHED], data: Buffer.from('changed') };
     this.writer = await connectTo(this.job, 0, znodes, {
-      onAnswers: (count) => {
+      onResponses: (count) => {
         for (const callback of this.writeCallbacks.splice(0, count)) callback();
       },
       onLost: (error) => this.failed(error),
     });
     const events: ConnectionEvents = {
-      onAnswers: (count, failures) => {
+      onResponses: (count, failures) => {
         if (failures > 0) this.failed(new Error('the server rejected a watch request'));
         this.responsesLeft -= count;
         if (this.responsesLeft === 0) this.settled();

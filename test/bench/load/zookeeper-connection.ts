@@ -142,7 +142,7 @@ class ZooKeeperConnection implements LoadConnection {
     }
     this.unread = at < input.length ? input.subarray(at) : null;
     if (watchEvents > 0) this.events.onWatchEvents?.(watchEvents);
-    if (responses > 0 && this.closing === null) this.events.onAnswers(responses, failures);
+    if (responses > 0 && this.closing === null) this.events.onResponses(responses, failures);
   }
 }
 

@@ -46,7 +46,7 @@ class NodeClientConnection implements LoadConnection {
     private readonly znodes: ZnodeSet,
     events: ConnectionEvents,
   ) {
-    this.onResponse = (error) => events.onAnswers(1, error === null ? 0 : 1);
+    this.onResponse = (error) => events.onResponses(1, error === null ? 0 : 1);
   }
 
   create(path: string, data: Buffer): void {

@@ -1,6 +1,6 @@
 /**
  * This module is preloaded into a replica (Linux only). It appends the CPU time of each long event loop iteration, in milliseconds, to
- * BENCH_TURNS_FILE. Time spent waiting for a CPU is excluded. A 1 ms timer takes the readings, so each reading may include up to 1 ms of
+ * BENCH_TICKS_FILE. Time spent waiting for a CPU is excluded. A 1 ms timer takes the readings, so each reading may include up to 1 ms of
  * earlier iterations.
  */
 const { appendFileSync, closeSync, openSync, readSync } = require('node:fs');
@@ -9,7 +9,7 @@ const { isMainThread } = require('node:worker_threads');
 const NOTED_MS_MIN = 2;
 
 /** @type {(file: string) => () => void} */
-function watchTurns(file) {
+function watchTicks(file) {
   const statistics = openSync('/proc/thread-self/schedstat', 'r');
   const text = Buffer.alloc(64);
   let beforeMs = Infinity;
@@ -26,12 +26,12 @@ function watchTurns(file) {
   };
 }
 
-const file = process.env['BENCH_TURNS_FILE'];
+const file = process.env['BENCH_TICKS_FILE'];
 // The meter is switched on and off by a signal, because its timer would slow down other measurements if it ran all the time.
 if (file !== undefined && isMainThread) {
   let stop = null;
   process.on('SIGUSR2', () => {
     stop?.();
-    stop = stop === null && process.platform === 'linux' ? watchTurns(file) : null;
+    stop = stop === null && process.platform === 'linux' ? watchTicks(file) : null;
   });
 }

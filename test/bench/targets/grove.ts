@@ -60,7 +60,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),
-        envOf: (dataDir, id) => ({ ...shimOf(shim, dataDir), ...portOf(id), BENCH_TURNS_FILE: turns }),
+        envOf: (dataDir, id) => ({ ...shimOf(shim, dataDir), ...portOf(id), BENCH_TICKS_FILE: turns }),
       });
       const metrics = async (name: string): Promise<number[]> => {
         const texts = await Promise.all(
@@ -70,7 +70,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         );
         return texts.map((text) => Number(new RegExp(`^${name} (.*)$`, 'm').exec(text)?.[1] ?? Number.NaN));
       };
-      const watchTurns = (): (() => number[]) => {
+      const watchTicks = (): (() => number[]) => {
         const toggle = (): void => cluster.pids.forEach((pid) => process.kill(pid, 'SIGUSR2'));
         writeFileSync(turns, '');
         toggle();
@@ -94,7 +94,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         serves: async (server) => (await fetch(cluster.httpUrl(server + 1, '/readyz'), { signal: AbortSignal.timeout(METRICS_MS) })).ok,
         snapshots: async () => (await metrics('grove_snapshots_total')).reduce((sum, count) => sum + count, 0),
         loopStallMs: async () => Math.max(...(await metrics('grove_event_loop_lag_max_seconds'))) * 1000,
-        watchTurns: uninstrumented ? undefined : watchTurns,
+        watchTicks: uninstrumented ? undefined : watchTicks,
         kill: (server) => cluster.kill(server + 1),
         shutDown: async (server) => {
           await cluster.stopReplica(server + 1);

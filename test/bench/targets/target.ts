@@ -41,7 +41,7 @@ export interface RunningTarget {
    * Starts recording the CPU time of long event loop iterations. Returns a function that gets the recorded times, in milliseconds. This
    * field is undefined if the target does not support such recording.
    */
-  readonly watchTurns?: (() => () => number[]) | undefined;
+  readonly watchTicks?: (() => () => number[]) | undefined;
   /** Kills the server with SIGKILL. */
   kill(server: number): Promise<void>;
   /** Stops the server gracefully, with SIGTERM. */
@@ -85,7 +85,7 @@ export interface TargetOptions {
   readonly tls?: TlsFiles;
   /** Called with the servers' peer ports. Returns the host through which the servers must reach each other (Grove and ZooKeeper only). */
   readonly routePeers?: (ports: readonly number[]) => Promise<string>;
-  /** If true, no measuring code is loaded into the servers, and `watchTurns` is unavailable. */
+  /** If true, no measuring code is loaded into the servers, and `watchTicks` is unavailable. */
   readonly uninstrumented?: boolean;
   /** Additional flags for Grove replicas. */
   readonly flags?: Readonly<Record<string, string>>;

@@ -344,10 +344,10 @@ test.each([
   ['grants', 0, Right.write, []],
   ['revokes', Right.write, 0, ['changes']],
 ] as const)('an observed write follows an unanswered ACL change of its session that %s the permission', (_, before, after, broken) => {
-  const setAcl = (rights: number): Operation => ({
+  const setAcl = (permissions: number): Operation => ({
     type: 'setAcl',
     path: '/r',
-    acl: [{ rights: Right.read + Right.admin + rights, identity: { scheme: 'world', id: 'anyone' } }],
+    acl: [{ rights: Right.read + Right.admin + permissions, identity: { scheme: 'world', id: 'anyone' } }],
     aversion: null,
   });
   const script = new Script().withRoot().done(1, setAcl(before), 11);

@@ -1,7 +1,7 @@
 import { check } from './check';
 import { goodHistory } from './good-history.testkit';
 import { History, isWrite, type Line } from './history';
-import { answers, callOf, isGood, withoutZxid, type AnswerLine } from './history-edits.testkit';
+import { answers, callOf, isGood, withoutZxid, type ResponseLine } from './history-edits.testkit';
 import { defects } from './defects.testkit';
 import { operationDefects } from './operation-defects.testkit';
 import { RULES, type Rule } from './report';
@@ -44,12 +44,12 @@ describe('a write without a response', () => {
     for (let seed = 1; seed < 100; seed++) {
       const lines = goodHistory(seed, 150);
       const at = answers(lines, (operation, response) => isWrite(operation) && isGood(response)).find((n) => {
-        const response = lines[n] as AnswerLine;
+        const response = lines[n] as ResponseLine;
         const { operation } = callOf(lines, response);
         return operation.type === 'setData' && operation.path === '/register/a' && !hasCallsAfter(lines, response) && isShown(lines, n);
       });
       if (at === undefined) continue;
-      const { client, zxid } = lines[at] as AnswerLine;
+      const { client, zxid } = lines[at] as ResponseLine;
       const kept = lines.filter((line, n) => n < at || !('client' in line) || line.client !== client);
       kept.push({ type: 'state', client, state: 'EXPIRED', endpoint: null });
       return { lines: kept, zxid };
@@ -62,13 +62,13 @@ describe('a write without a response', () => {
    * setData returns reveals the earlier write.
    */
   function isShown(lines: readonly Line[], position: number): boolean {
-    const { client } = lines[position] as AnswerLine;
+    const { client } = lines[position] as ResponseLine;
     return answers(lines, (operation, response) => operation.type === 'setData' && response.client !== client && isGood(response)).some(
       (n) => n > position,
     );
   }
 
-  function hasCallsAfter(lines: readonly Line[], response: AnswerLine): boolean {
+  function hasCallsAfter(lines: readonly Line[], response: ResponseLine): boolean {
     return lines.some(
       (line) => line.type === 'call' && line.client === response.client && line.id > response.id && line.operation.type !== 'sync',
     );

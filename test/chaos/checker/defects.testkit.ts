@@ -8,7 +8,7 @@ import {
   oneShotEvents,
   persistentWatchEvents,
   withoutZxid,
-  type AnswerLine,
+  type ResponseLine,
   type Defect,
 } from './history-edits.testkit';
 
@@ -19,7 +19,7 @@ export const defects: readonly Defect[] = [
     'exactly once',
     (lines) => {
       const at = middle(answers(lines, (operation, response) => operation.type === 'create' && isGood(response)));
-      withoutZxid(lines, (lines[at] as AnswerLine).zxid);
+      withoutZxid(lines, (lines[at] as ResponseLine).zxid);
     },
   ],
   [
@@ -40,7 +40,7 @@ export const defects: readonly Defect[] = [
     'total order',
     (lines) => {
       const writes = answers(lines, (operation, response) => operation.type === 'setData' && isGood(response));
-      const other = (lines[middle(writes)] as AnswerLine).zxid;
+      const other = (lines[middle(writes)] as ResponseLine).zxid;
       edit(lines, middle(writes) === writes[0] ? (writes[1] ?? 0) : (writes[0] ?? 0), 'answer', (line) => ({ ...line, zxid: other }));
     },
   ],
@@ -69,11 +69,11 @@ export const defects: readonly Defect[] = [
     'real-time order',
     (lines) => {
       const at = middle(answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)));
-      const call = callOf(lines, lines[at] as AnswerLine);
+      const call = callOf(lines, lines[at] as ResponseLine);
       const before = Math.max(
         ...answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)).filter((n) => n < lines.indexOf(call)),
       );
-      const { zxid } = lines[before] as AnswerLine;
+      const { zxid } = lines[before] as ResponseLine;
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: zxid - 1 }));
     },
   ],
@@ -144,7 +144,7 @@ export const defects: readonly Defect[] = [
     'fresh reads',
     (lines) => {
       const at = middle(answers(lines, (_, response, call) => call.linearizable && isGood(response)));
-      const call = lines.indexOf(callOf(lines, lines[at] as AnswerLine));
+      const call = lines.indexOf(callOf(lines, lines[at] as ResponseLine));
       const known = Math.max(...lines.slice(0, call).map((line) => (line.type === 'answer' ? line.zxid : 0)));
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: known - 1 }));
     },
@@ -223,7 +223,7 @@ export const defects: readonly Defect[] = [
     'ephemerals',
     (lines) => {
       const at = middle(answers(lines, (operation) => operation.type === 'close'));
-      const { client } = lines[at] as AnswerLine;
+      const { client } = lines[at] as ResponseLine;
       const zxid = Math.max(...lines.map((line) => ('zxid' in line ? line.zxid : 0))) + 1;
       const operation = { type: 'create', path: '/late', data: '', kind: 'ephemeral', sequential: false } as const;
       lines.push({ type: 'call', client, id: 999, operation, linearizable: false, minZxid: 0, atMs: 0 });
@@ -242,7 +242,7 @@ export const defects: readonly Defect[] = [
             operation.type === 'close' && lines.some((line) => line.type === 'change' && line.zxid === response.zxid),
         ),
       );
-      const closeResponse = lines[at] as AnswerLine;
+      const closeResponse = lines[at] as ResponseLine;
       lines.splice(lines.indexOf(callOf(lines, closeResponse)), 1);
       lines.splice(lines.indexOf(closeResponse), 1);
     },
@@ -261,12 +261,12 @@ export const defects: readonly Defect[] = [
         (operation, response) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(response),
       );
       const at = releases.find((n) => {
-        const { client } = lines[n] as AnswerLine;
+        const { client } = lines[n] as ResponseLine;
         const next = lines[got.find((m) => m > n) ?? -1];
         const closed = lines.findIndex((line) => line.type === 'call' && line.client === client && line.operation.type === 'close');
         return next?.type === 'answer' && next.client !== client && (closed < 0 || closed > lines.indexOf(next));
       });
-      const call = callOf(lines, lines[at ?? -1] as AnswerLine);
+      const call = callOf(lines, lines[at ?? -1] as ResponseLine);
       edit(lines, lines.indexOf(call), 'call', (line) => ({ ...line, operation: { type: 'delete', path: '/lock/other', version: null } }));
     },
   ],
@@ -278,7 +278,7 @@ export const defects: readonly Defect[] = [
         lines,
         (operation, response) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(response),
       );
-      const path = (lines[creates[0] ?? 0] as AnswerLine).outcome.path ?? '';
+      const path = (lines[creates[0] ?? 0] as ResponseLine).outcome.path ?? '';
       edit(lines, creates[1] ?? 0, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path } }));
     },
   ],
@@ -324,7 +324,7 @@ export const defects: readonly Defect[] = [
       );
       const at = reads[reads.length - 1] ?? 0;
       const early = lines.find(
-        (line): line is AnswerLine => line.type === 'answer' && callOf(lines, line).operation.type === 'setData' && isGood(line),
+        (line): line is ResponseLine => line.type === 'answer' && callOf(lines, line).operation.type === 'setData' && isGood(line),
       );
       const written = early === undefined ? null : callOf(lines, early).operation;
       if (early === undefined || written?.type !== 'setData') throw new Error('expected a setData call');

@@ -7,17 +7,17 @@ import type { Rule } from './report';
 export type Change = (lines: Line[]) => void;
 /** A test case: its description, the rule that must detect the defect, and the edit that introduces it. */
 export type Defect = readonly [string, Rule, Change];
-export type AnswerLine = Extract<Line, { readonly type: 'answer' }>;
+export type ResponseLine = Extract<Line, { readonly type: 'answer' }>;
 export type CallLine = Extract<Line, { readonly type: 'call' }>;
 
-export function callOf(lines: readonly Line[], response: AnswerLine): CallLine {
+export function callOf(lines: readonly Line[], response: ResponseLine): CallLine {
   const call = lines.find((line): line is CallLine => line.type === 'call' && line.client === response.client && line.id === response.id);
   if (call === undefined) throw new Error('response has no matching call');
   return call;
 }
 
 /** Returns the positions of the responses that match the predicate `fits`. */
-export function answers(lines: readonly Line[], fits: (operation: Operation, response: AnswerLine, call: CallLine) => boolean): number[] {
+export function answers(lines: readonly Line[], fits: (operation: Operation, response: ResponseLine, call: CallLine) => boolean): number[] {
   const calls = new Map<string, CallLine>();
   return lines.flatMap((line, at) => {
     if (line.type === 'call') calls.set(`${line.client}/${line.id}`, line);
@@ -46,7 +46,7 @@ export function edit<Type extends Line['type']>(
   lines[at] = with_(line as Extract<Line, { type: Type }>);
 }
 
-export const isGood = (response: AnswerLine): boolean => response.code === 0;
+export const isGood = (response: ResponseLine): boolean => response.code === 0;
 
 export function withoutZxid(lines: Line[], zxid: number): void {
   for (let at = lines.length - 1; at >= 0; at--) {
@@ -55,7 +55,7 @@ export function withoutZxid(lines: Line[], zxid: number): void {
   }
 }
 
-export function isLastPage(operation: Operation, { outcome }: AnswerLine): boolean {
+export function isLastPage(operation: Operation, { outcome }: ResponseLine): boolean {
   const isPaged = operation.type === 'getChildren' && operation.pageToken !== undefined;
   return isPaged && outcome.nextPageToken === undefined && namesOf(outcome).length > 0;
 }

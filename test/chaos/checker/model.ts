@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { ReferenceTree, type ReferenceAnswer, type ReferenceChange } from '@grove/tree/testing/reference-tree';
+import { ReferenceTree, type ReferenceResponse, type ReferenceChange } from '@grove/tree/testing/reference-tree';
 import { digestOf, isValidCredential } from './credentials';
 import type { Call, Operation, OperationOf, Outcome, Read, Write } from './history';
 import { asBytes, asText } from './text';
@@ -125,7 +125,7 @@ function triggersWatches(change: ReferenceChange): change is ReferenceChange & M
   return change.kind !== 'aclChanged' && change.kind !== 'sequenceAdvanced';
 }
 
-function toModelResponse(response: ReferenceAnswer | null): ModelResponse {
+function toModelResponse(response: ReferenceResponse | null): ModelResponse {
   // The reference tree returns null only for a duplicate request. Duplicates cannot occur here, because the model uses no request sequence
   // numbers.
   if (response === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { answers, callOf, edit, findRetry, isGood, isLastPage, middle, type AnswerLine, type Defect } from './history-edits.testkit';
+import { answers, callOf, edit, findRetry, isGood, isLastPage, middle, type ResponseLine, type Defect } from './history-edits.testkit';
 import { isWrite, type Operation, type OperationOf, type Outcome } from './history';
 
 /**
@@ -11,7 +11,8 @@ export const operationDefects: readonly Defect[] = [
     'a password digest is returned to a caller without ADMIN',
     'reads',
     (lines) => {
-      const isMasked = (response: AnswerLine): boolean => response.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
+      const isMasked = (response: ResponseLine): boolean =>
+        response.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
       const at = lines.findIndex((line) => line.type === 'answer' && (isMasked(line) || line.outcome.acl !== undefined));
       edit(lines, at, 'answer', (line) => ({
         ...line,
@@ -72,14 +73,17 @@ export const operationDefects: readonly Defect[] = [
     'pages',
     (lines) => {
       const at = middle(answers(lines, isLastPage));
-      const { pageToken } = callOf(lines, lines[at] as AnswerLine).operation as OperationOf<'getChildren'>;
+      const { pageToken } = callOf(lines, lines[at] as ResponseLine).operation as OperationOf<'getChildren'>;
       const before = lines.findIndex(
         (line, n) =>
-          n < at && line.type === 'answer' && line.client === (lines[at] as AnswerLine).client && line.outcome.nextPageToken === pageToken,
+          n < at &&
+          line.type === 'answer' &&
+          line.client === (lines[at] as ResponseLine).client &&
+          line.outcome.nextPageToken === pageToken,
       );
-      const { children, entries, stat } = (lines[before] as AnswerLine).outcome;
+      const { children, entries, stat } = (lines[before] as ResponseLine).outcome;
       // Reuse the earlier page's zxid, so that the duplicate is the only defect.
-      const { zxid } = lines[before] as AnswerLine;
+      const { zxid } = lines[before] as ResponseLine;
       edit(lines, at, 'answer', (line) => ({ ...line, zxid, outcome: { ...line.outcome, ...{ children, entries, stat } } as Outcome }));
     },
   ],
@@ -108,7 +112,7 @@ export const operationDefects: readonly Defect[] = [
             operation.type === 'getChildren' && operation.pageSize !== undefined && outcome.children?.length === 2,
         ),
       );
-      edit(lines, lines.indexOf(callOf(lines, lines[at] as AnswerLine)), 'call', (line) => ({
+      edit(lines, lines.indexOf(callOf(lines, lines[at] as ResponseLine)), 'call', (line) => ({
         ...line,
         operation: { ...line.operation, pageSize: 1 } as Operation,
       }));
@@ -197,7 +201,7 @@ export const operationDefects: readonly Defect[] = [
     'held watches',
     (lines) => {
       const at = middle(answers(lines, (operation, response) => operation.type === 'removeWatches' && isGood(response)));
-      const { client } = lines[at] as AnswerLine;
+      const { client } = lines[at] as ResponseLine;
       const [event] = lines
         .filter((line, n) => n < at && line.type === 'event' && line.client === client && line.path === '/register/a')
         .reverse();

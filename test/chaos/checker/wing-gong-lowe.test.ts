@@ -47,10 +47,10 @@ describe('the Wing-Gong-Lowe linearizability check', () => {
     for (let round = 0; round < 400; round++) {
       const history = Array.from({ length: 6 }, (): Interval<Input, number> => {
         const call = random(12);
-        const answer = call + 1 + random(6);
+        const response = call + 1 + random(6);
         return random(2) === 0
-          ? write(1 + random(3), call + random(100) / 1000, answer)
-          : read(random(4), call + random(100) / 1000, answer);
+          ? write(1 + random(3), call + random(100) / 1000, response)
+          : read(random(4), call + random(100) / 1000, response);
       });
       const expected = anyOrder(history, 0);
       if (expected) good++;

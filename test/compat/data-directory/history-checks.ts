@@ -17,7 +17,7 @@ export async function expectRecordedAnswers(cluster: GroveCluster, { history, cl
   }
 }
 
-/** Restores a deleted subtree. This changes the answers that `expectRecordedAnswers` checks. */
+/** Restores a deleted subtree. This changes the responses that `expectRecordedAnswers` checks. */
 export async function expectPastRestorable(cluster: GroveCluster, { history }: RecordedState): Promise<void> {
   await using client = await connect({ endpoints: cluster.endpoints(), auth });
   await client.history.restore('/past/deleted', history?.moments.earlier ?? 0);

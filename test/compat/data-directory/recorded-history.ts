@@ -48,7 +48,7 @@ export async function changePast(admin: GroveClient): Promise<void> {
   await admin.put('/past/newer', 'new');
 }
 
-/** Runs each kind of history query as the superuser. Returns the answers in a JSON-serializable form. */
+/** Runs each kind of history query as the superuser. Returns the responses in a JSON-serializable form. */
 export async function queryHistory({ history }: GroveClient, { earlier, later }: Moments): Promise<object> {
   const changes = [];
   for await (const change of history.changes('/', { recursive: true, until: later })) changes.push(change);
@@ -56,7 +56,7 @@ export async function queryHistory({ history }: GroveClient, { earlier, later }:
   if (middle === undefined) throw new Error('the history is empty');
   const resumed = [];
   for await (const change of history.changes('/', { recursive: true, beforeCursor: middle.cursor, limit: 3 })) resumed.push(change);
-  const answers = {
+  const responses = {
     purgedZxid: (await history.info()).purgedZxid,
     changes,
     resumed,
@@ -65,7 +65,7 @@ export async function queryHistory({ history }: GroveClient, { earlier, later }:
     diff: await history.diff('/past', earlier, { to: later }),
     restorePlan: (await history.restore('/past', earlier, { dryRun: true, overwrite: true, deleteNewer: true })).steps,
   };
-  return JSON.parse(JSON.stringify(answers, withBase64)) as object;
+  return JSON.parse(JSON.stringify(responses, withBase64)) as object;
 }
 
 function withBase64(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {

@@ -95,12 +95,13 @@ export function appendTo(message: Uint8Array, [field = 0, ...nestedFields]: read
 const MESSAGE_FIELD = 4;
 
 /** Replaces the error message of an encoded response with a placeholder, because its wording may change from feature level 6. */
-export function withoutWording(answer: Uint8Array): Uint8Array {
-  const reader = new ByteReader(answer);
+export function withoutWording(response: Uint8Array): Uint8Array {
+  const reader = new ByteReader(response);
   while (reader.next()) {
     const isMessage = reader.key === ((MESSAGE_FIELD << 3) | 2);
     reader.skip();
-    if (isMessage) return Buffer.concat([answer.subarray(0, reader.keyStart), Buffer.from('MESSAGE'), answer.subarray(reader.position)]);
+    if (isMessage)
+      return Buffer.concat([response.subarray(0, reader.keyStart), Buffer.from('MESSAGE'), response.subarray(reader.position)]);
   }
-  return answer;
+  return response;
 }

@@ -45,12 +45,12 @@ class Replica {
       onEntry: (origin, entry) => tree.apply(tree.appliedZxid + 1, timeMs, origin, entry, outcome),
     });
     const { disposition, code, repeated } = outcome;
-    const answer = tree.featureLevel >= treeNow.Feature.unstoredMessages ? withoutWording(outcome.answer) : outcome.answer;
+    const response = tree.featureLevel >= treeNow.Feature.unstoredMessages ? withoutWording(outcome.answer) : outcome.answer;
     const results = {
       disposition,
       code,
       repeated,
-      answer: Buffer.from(answer).toString('latin1'),
+      answer: Buffer.from(response).toString('latin1'),
       digest: tree.digest(),
       sessions: tree.takeSessionChanges(),
     };

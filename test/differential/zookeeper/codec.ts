@@ -63,12 +63,12 @@ export interface Body {
   readonly count?: number;
   readonly paths?: readonly string[];
   readonly identities?: readonly string[];
-  readonly parts?: readonly PartAnswer[];
+  readonly parts?: readonly PartResponse[];
   /** Any unexpected bytes that follow the decoded fields. */
   readonly more?: string;
 }
 
-export interface PartAnswer {
+export interface PartResponse {
   readonly type: number;
   readonly error: number;
   readonly body: Body;
@@ -211,8 +211,8 @@ function readBody(type: number, from: JuteReader): Body {
   }
 }
 
-function readParts(from: JuteReader): PartAnswer[] {
-  const parts: PartAnswer[] = [];
+function readParts(from: JuteReader): PartResponse[] {
+  const parts: PartResponse[] = [];
   for (;;) {
     const [type, done, error] = [from.int(), from.bool(), from.int()];
     if (done) return parts;

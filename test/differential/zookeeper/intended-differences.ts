@@ -1,4 +1,4 @@
-import type { Body, PartAnswer } from './codec';
+import type { Body, PartResponse } from './codec';
 import type { MultiPart, Operation } from './operation';
 import type { Item } from './raw-session';
 
@@ -84,7 +84,7 @@ function badPathFirst(request: Operation, error: number, body: Body): { readonly
   return error !== 0 && isBad(request) ? { error: BADARGUMENTS, body } : { error, body };
 }
 
-function partsOf(requests: readonly MultiPart[], results: readonly PartAnswer[]): readonly PartAnswer[] {
+function partsOf(requests: readonly MultiPart[], results: readonly PartResponse[]): readonly PartResponse[] {
   return results.map((result, at) => {
     const request = requests[at];
     const failed = result.error !== 0 && result.error !== RUNTIMEINCONSISTENCY;

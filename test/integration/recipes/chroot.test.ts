@@ -31,7 +31,7 @@ test('multiRead, submit, ephemerals and quotas are relative to the chroot, and n
   expect((await client.multiRead([{ type: 'getData', path: '/a/b' }])).results[0]?.code).toBe(0);
   const submitted = await new Promise((resolve) => {
     const create = encodeOperation({ type: 'create', path: '/s', data: new Uint8Array(0), kind: 'persistent', sequential: false });
-    client.submit('create', create, (answer) => resolve(answer.result()));
+    client.submit('create', create, (response) => resolve(response.result()));
   });
   expect(submitted).toMatchObject({ path: '/s' });
   expect([...(await root.getChildren('/outer/app')).children].sort()).toEqual(['0000000001', 'a', 's']);

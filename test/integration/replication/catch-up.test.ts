@@ -76,7 +76,7 @@ async function flood(endpoint: string, writes: number): Promise<void> {
       connection.flush();
     };
     const events = {
-      onAnswers: (count: number, failures: number): void => {
+      onResponses: (count: number, failures: number): void => {
         completed += count;
         if (failures > 0) reject(new Error(`${failures} writes failed`));
         else if (completed === writes) resolve();

@@ -40,7 +40,7 @@ export class ReplicaProcess implements NetworkProcess {
   engine: EngineApi | null = null;
   /** Number of I/O operations (calls to `effect`) that remain before the process crashes, or null if no crash is scheduled. */
   endsAfterEffects: number | null = null;
-  effectsThisTurn = 0;
+  effectsThisTick = 0;
   /** The applied index at the last invariant check. */
   appliedIndex = 0;
   indexBeforePause = 0;
@@ -89,16 +89,16 @@ export class ReplicaProcess implements NetworkProcess {
   }
 
   run(action: () => void): void {
-    this.effectsThisTurn = 0;
+    this.effectsThisTick = 0;
     try {
       action();
     } catch (error) {
-      if (error === PROCESS_ENDED) this.replica.onTurnBroken(this);
+      if (error === PROCESS_ENDED) this.replica.onTickBroken(this);
       else this.replica.onThrown(this, error);
     }
     if (this.alive && this.dirty) {
       this.dirty = false;
-      this.replica.onTurnEnded(this);
+      this.replica.onTickEnded(this);
     }
   }
 
@@ -109,7 +109,7 @@ export class ReplicaProcess implements NetworkProcess {
       if (this.endsAfterEffects === 0) throw PROCESS_ENDED;
       this.endsAfterEffects--;
     }
-    this.effectsThisTurn++;
+    this.effectsThisTick++;
   };
 
   end(): never {
@@ -219,11 +219,11 @@ export class SimulatedReplica {
     });
   }
 
-  onTurnBroken(process: ReplicaProcess): void {
+  onTickBroken(process: ReplicaProcess): void {
     if (this.process !== process) return;
-    if (process.alive && process.effectsThisTurn > 0) this.crashesBetweenEffects++;
+    if (process.alive && process.effectsThisTick > 0) this.crashesBetweenEffects++;
     this.crash(
-      process.alive ? `crash after ${process.effectsThisTurn} effects in one event loop iteration` : 'exited',
+      process.alive ? `crash after ${process.effectsThisTick} effects in one event loop iteration` : 'exited',
       process.alive && this.random.chance(0.5),
     );
   }
@@ -234,7 +234,7 @@ export class SimulatedReplica {
     this.listener.onThrown(this, error);
   }
 
-  onTurnEnded(process: ReplicaProcess): void {
+  onTickEnded(process: ReplicaProcess): void {
     if (this.process === process && process.engine !== null) this.listener.onStatus(this, process.engine.status());
   }
 

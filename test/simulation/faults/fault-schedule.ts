@@ -155,7 +155,7 @@ export class FaultSchedule {
     switch (fault) {
       case 'crash':
         return crash(replica, random.chance(0.5));
-      case 'crashInTurn':
+      case 'crashInTick':
         if (process === null) return false;
         process.endsAfterEffects = random.below(40);
         this.note(replica, `will crash after ${process.endsAfterEffects} more effects`);

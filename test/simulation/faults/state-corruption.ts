@@ -107,7 +107,7 @@ const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
 /** These planted faults show only after a rare series of events. Their runs always corrupt this part, and pause another replica. */
 const EXPOSING_PARTS: Readonly<Partial<Record<PlantedFault, string>>> = {
   'snapshot-not-verified': 'value',
-  'copy-is-a-witness': 'version, rehashed',
+  'copy-counts-as-source': 'version, rehashed',
 };
 
 /** Makes a process give up waiting for a majority after one distance between snapshots. The real 16 would outlast most runs. */
@@ -146,7 +146,7 @@ export class StateCorruption {
     const { queue, random } = this.context;
     queue.after(afterMs + random.exponential(EVERY_MS), null, Phase.io, () => {
       if (queue.nowMs >= endMs) return;
-      const strikesLeader = random.chance(0.5) || this.context.plan.planted === 'copy-is-a-witness';
+      const strikesLeader = random.chance(0.5) || this.context.plan.planted === 'copy-counts-as-source';
       const replica = (strikesLeader ? this.cluster.leader() : null) ?? random.pick(this.context.replicas);
       queue.after(0, replica.process, Phase.io, () => {
         if (queue.nowMs < endMs) this.strike(replica, endMs);
@@ -172,7 +172,7 @@ export class StateCorruption {
         this.corruptNextChunk(each, () => each.engine.status().role === 'leader');
     } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
-      if (context.plan.planted === 'copy-is-a-witness') repeatFaultInAudits(process);
+      if (context.plan.planted === 'copy-counts-as-source') repeatFaultInAudits(process);
       else if (this.chunkRandom.chance(0.2)) this.corruptNextChunk(process, () => true);
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
@@ -181,7 +181,7 @@ export class StateCorruption {
     const absent = random.pick(replicas.filter((other) => other !== replica));
     if (exposing === undefined && !random.chance(0.5)) return;
     const pauseMs = Math.min(
-      drawDurationMs(context, context.plan.planted === 'copy-is-a-witness' ? 6_000 : 500, 12_000),
+      drawDurationMs(context, context.plan.planted === 'copy-counts-as-source' ? 6_000 : 500, 12_000),
       endMs - queue.nowMs,
     );
     trace.add(`r${absent.id}`, `paused for ${pauseMs.toFixed(0)} ms`);

@@ -1,5 +1,5 @@
 import { encodeOperation } from '@grove/wire';
-import type { ReferenceAnswer } from '@grove/tree/testing/reference-tree';
+import type { ReferenceResponse } from '@grove/tree/testing/reference-tree';
 import { textOf, type History, type RequestRecord, type ObservedResponse } from '../history';
 import { writeKey, type ReplayResult } from '../replay';
 import type { Report } from '../violation';
@@ -38,7 +38,7 @@ function checkWrite(request: RequestRecord, response: ObservedResponse, replayed
 }
 
 /** Returns the reference tree's result for this write, which may differ from the response that the client received. */
-function effectOf(request: RequestRecord, response: ObservedResponse, replayed: ReplayResult): ReferenceAnswer | undefined {
+function effectOf(request: RequestRecord, response: ObservedResponse, replayed: ReplayResult): ReferenceResponse | undefined {
   if (request.sequence > 0) return replayed.numbered.get(writeKey(request.sessionId, request.sequence));
   if (request.requestId !== '') {
     const effects = replayed.identified.get(request.requestId);

@@ -4,7 +4,7 @@ import type { Report } from '../violation';
 
 /**
  * Checks the conditions under which a follower may commit beyond the leader's commit index: the block is from the current term, the
- * follower is an undamaged voter of three, and no membership change is pending. `answer-after-commit.ts` checks that the block is durable.
+ * follower is an undamaged voter of three, and no membership change is pending. `response-after-commit.ts` checks that the block is durable.
  */
 export class EarlyCommitRule {
   private readonly seen = new Map<number, { raft: Raft; term: number; leader: number | null; commitIndex: number }>();

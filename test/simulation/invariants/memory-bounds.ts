@@ -41,7 +41,7 @@ export class MemoryBounds {
   ) {}
 
   /** Called after each event loop iteration that changed state. */
-  onTurn(replica: number, engine: EngineApi): void {
+  onTick(replica: number, engine: EngineApi): void {
     const buffers = buffersOf(engine);
     if (buffers === null) return;
     const { options } = this;

@@ -1,6 +1,6 @@
 import type { DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
-import { versionsIn } from './membership-answers';
+import { versionsIn } from './membership-responses';
 
 /**
  * Checks that no committed configuration admits a stray process (a process started by mistake with an existing replica's ID). Stray

@@ -2,7 +2,7 @@ import { Divergence } from '@grove/engine/internal/integrity/divergence';
 import { MemoryScrubber } from '@grove/engine/internal/integrity/memory-scrubber';
 import { SnapshotConfirmation } from '@grove/engine/internal/integrity/snapshot-confirmation';
 import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/internal/snapshots/snapshot-transfers';
-import { Witnesses } from '@grove/engine/internal/integrity/witnesses';
+import { DigestSources } from '@grove/engine/internal/integrity/digest-sources';
 import { CONFIRMED } from '@grove/storage';
 import { SnapshotWriter } from '@grove/tree/internal/snapshot/snapshot-writer';
 import type { Context } from '@grove/engine/internal/context';
@@ -40,9 +40,9 @@ export function skipSnapshotAudit(): void {
   Object.assign(SnapshotConfirmation.prototype, { passesAudit: () => true });
 }
 
-/** Deliberate bug: the recipient of an unconfirmed snapshot counts as an independent witness. */
-export function countCopiesAsWitnesses(): void {
-  Witnesses.prototype.setSource = noop;
+/** Deliberate bug: the recipient of an unconfirmed snapshot counts as an independent source. */
+export function countCopiesAsSources(): void {
+  DigestSources.prototype.setSource = noop;
 }
 
 export function keepNoOutvotedData(): void {

@@ -35,7 +35,7 @@ import {
   restartTimeouts,
 } from './planted-overlap-faults';
 import {
-  countCopiesAsWitnesses,
+  countCopiesAsSources,
   keepNoOutvotedData,
   resendRejectedSnapshots,
   skipBackgroundVerification,
@@ -126,7 +126,7 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'rejected-snapshot-resent': resendRejectedSnapshots,
   'snapshot-not-confirmed': skipSnapshotConfirmation,
   'snapshot-not-audited': skipSnapshotAudit,
-  'copy-is-a-witness': countCopiesAsWitnesses,
+  'copy-counts-as-source': countCopiesAsSources,
   'outvoted-data-deleted': keepNoOutvotedData,
   'apply-waits-for-disk': applyAfterSync,
   'lease-ignores-applied': renewWithoutApplying,

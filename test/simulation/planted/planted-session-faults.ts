@@ -1,4 +1,4 @@
-import { emptyAnswer } from '@grove/engine/internal/responses/empty-answer';
+import { emptyResponse } from '@grove/engine/internal/responses/empty-response';
 import { Divergence } from '@grove/engine/internal/integrity/divergence';
 import { DigestGuard } from '@grove/engine/internal/integrity/digest-guard';
 import { WritePath } from '@grove/engine/internal/replica/write-path';
@@ -50,7 +50,7 @@ export function keepRemovedWatches(): void {
   };
 }
 
-interface ConnectionInternals extends Pick<SessionConnection, 'dirty' | 'endOfTurn'> {
+interface ConnectionInternals extends Pick<SessionConnection, 'dirty' | 'endOfTick'> {
   readonly context: Context;
   readonly builder: SessionResponseBuilder;
   takeReadOnly(frame: Uint8Array, request: RequestView): void;
@@ -66,7 +66,7 @@ export function acceptWritesWithoutLeader(): void {
       takeReadOnly.call(this, frame, request);
       return;
     }
-    this.builder.answer(request.id, emptyAnswer(this.context.tree.appliedZxid, request.operationField));
+    this.builder.answer(request.id, emptyResponse(this.context.tree.appliedZxid, request.operationField));
     this.context.frames.markDirty(this);
   };
 }

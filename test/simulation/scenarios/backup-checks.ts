@@ -15,7 +15,7 @@ export type BackupReport = (invariant: BackupInvariant, message: string) => void
 const CLOCK_SKEW_MS = 200;
 const quiet = { onProgress: (): void => undefined };
 
-export interface BackupAnswer {
+export interface BackupResponse {
   readonly reader: BackupReader;
   readonly catalog: Catalog;
   readonly state: PastState;
@@ -43,20 +43,20 @@ export class BackupChecks {
   }
 
   /** Reads a moment and checks the result. Returns null if the backup refuses it, or if the storage fails. */
-  async read(timeline: ReferenceTimeline, moment: Moment): Promise<BackupAnswer | null> {
+  async read(timeline: ReferenceTimeline, moment: Moment): Promise<BackupResponse | null> {
     const { completeMs } = timeline;
-    const answer = await this.unlessRefused(async () => {
+    const response = await this.unlessRefused(async () => {
       const reader = await this.open(timeline);
       const catalog = await reader.onlyCatalog();
       return { reader, catalog, state: await readState(catalog, moment, quiet) };
     });
-    this.counts[answer === null ? 'refusals' : 'answers'] += 1;
-    if (answer === null) return null;
-    const { tree } = answer.state;
+    this.counts[response === null ? 'refusals' : 'answers'] += 1;
+    if (response === null) return null;
+    const { tree } = response.state;
     const zxid = tree.appliedZxid;
     const fault = timeline.differenceOf(tree) ?? faultOfMoment(timeline, moment, zxid, completeMs);
     if (fault !== null) this.report('answer', `${timeline.name} returns zxid ${zxid} for ${JSON.stringify(moment)}, but ${fault}`);
-    return answer;
+    return response;
   }
 
   /** Nothing damages the bucket, so a verification must find no fault, even while objects are merged or expire. */

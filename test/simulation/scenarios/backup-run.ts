@@ -9,7 +9,7 @@ import { Purges } from '../faults/purges';
 import { stepClock } from '../faults/wrong-clock';
 import { planOf, type SimulationPlan } from '../plan';
 import { defaultTimeouts } from '../settings';
-import { BackupChecks, type BackupAnswer, type BackupReport } from './backup-checks';
+import { BackupChecks, type BackupResponse, type BackupReport } from './backup-checks';
 import { BackedUpCluster } from './backup-cluster';
 import { ReferenceTimeline } from './backup-reference';
 import { startShipper, type ShipperPlan } from './backup-shipper';
@@ -217,19 +217,19 @@ export class BackupRun {
     // The last writes are probably lost, and the backup must not claim their time.
     await checks.read(this.timeline, { type: 'time', timeMs: this.timeline.stamps().at(-1)?.timeMs ?? 0 });
     let source = this.timeline;
-    let answer: BackupAnswer | null = null;
-    for (let attempts = 0; answer === null; attempts += 1) {
+    let response: BackupResponse | null = null;
+    for (let attempts = 0; response === null; attempts += 1) {
       if (attempts === 200) throw new Error('no moment can be recovered');
       source = random.pick(this.timelines);
-      answer = await checks.read(source, checks.randomMoment(source));
+      response = await checks.read(source, checks.randomMoment(source));
     }
-    const { tree, header } = answer.state;
+    const { tree, header } = response.state;
     this.loop.trace.add('operator', `recovers zxid ${header.zxid} of ${source.name}`);
     const cluster = this.newCluster();
     const replica = random.pick(cluster.replicas);
     if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);
     const lineage = lineageOf(header);
-    const { reader, catalog } = answer;
+    const { reader, catalog } = response;
     const moment = { type: 'zxid', zxid: header.zxid } as const;
     const otherStates = this.plan.hasBusyQueues ? await reader.otherStates(catalog, moment, { onProgress: () => {} }, () => {}) : [];
     const begun = await cluster.beginRecovered(replica, { tree, lineage, term: 0, otherStates, ...(await reader.highWaterMarks(catalog)) });

@@ -24,7 +24,7 @@ export interface CheckedRun {
   oldestRequiredZxid(): number;
 }
 
-/** Compares a replica's answers about the past with the reference tree. The simulation continues while a query reads its files. */
+/** Compares a replica's responses about the past with the reference tree. The simulation continues while a query reads its files. */
 export class HistoryChecks {
   readonly counts = { answered: 0, refused: 0, abandoned: 0, purgedSecrets: 0 };
 
@@ -64,19 +64,19 @@ export class HistoryChecks {
         ? Infinity
         : Math.max(continuousFrom, this.run.oldestRequiredZxid());
     /** Runs a query that needs the states from `zxid` on. */
-    const expectAnswer = async (zxid: number, query: Promise<unknown>): Promise<void> => {
+    const expectResponse = async (zxid: number, query: Promise<unknown>): Promise<void> => {
       const refusal = await refusalOf(query);
       this.counts[refusal === null ? 'answered' : 'refused'] += 1;
       if (refusal !== null && zxid >= required())
         throw new ViolationError('availability', `replica ${replica.id} must retain zxid ${zxid}, but reports: ${refusal}`);
     };
-    if (required() <= nowZxid) await expectAnswer(required(), this.compareEvents(queries, required(), context));
+    if (required() <= nowZxid) await expectResponse(required(), this.compareEvents(queries, required(), context));
     const oldest = Math.min(
       nowZxid,
       random.chance(0.7) && required() <= nowZxid ? required() : timeline.firstZxid + random.below(nowZxid - timeline.firstZxid + 1),
     );
     const range = { first: { zxid: oldest, timeMs: 0 }, last: { zxid: nowZxid, timeMs: 0 } };
-    await expectAnswer(oldest, compareQueries(queries, timeline.reference, range, nowZxid, random, changes.ranges));
+    await expectResponse(oldest, compareQueries(queries, timeline.reference, range, nowZxid, random, changes.ranges));
 
     const timesMs = timeline.reference.blockEnds.flatMap(({ zxid, timeMs }) =>
       zxid >= timeline.firstZxid && timeMs > 0 ? [timeMs, timeMs + 1] : [],
@@ -87,7 +87,7 @@ export class HistoryChecks {
         if (actual !== zxid)
           throw new ViolationError('time', `replica ${replica.id} resolves ${timeMs} to zxid ${actual} instead of ${zxid}`);
       };
-      if (zxid >= timeline.firstZxid) await expectAnswer(zxid, resolve(queries, { timeMs }, context).then(compare));
+      if (zxid >= timeline.firstZxid) await expectResponse(zxid, resolve(queries, { timeMs }, context).then(compare));
     }
   }
 

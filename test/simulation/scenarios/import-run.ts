@@ -9,7 +9,7 @@ import { PeerMessages } from '../environment/peer-messages';
 import { RunLoop } from '../environment/run-loop';
 import { SESSIONLESS, SimulatedCluster } from '../environment/simulated-cluster';
 import type { SimulatedReplica } from '../environment/simulated-replica';
-import { AnswerAfterCommit } from '../invariants/answer-after-commit';
+import { ResponseAfterCommit } from '../invariants/response-after-commit';
 import { CommitRule } from '../invariants/commit-rule';
 import { CommittedLog } from '../invariants/committed-log';
 import { ElectionSafety } from '../invariants/election-safety';
@@ -64,7 +64,7 @@ export class ImportRun extends SimulatedCluster implements LogListener {
   private readonly completeness = new LeaderCompleteness(this.report, this.committed);
   private readonly commitRule = new CommitRule(this.report);
   private readonly digests = new StateDigests(this.report);
-  private readonly answers = new AnswerAfterCommit(this.report, this.logs, () => Math.floor(this.plan.replicas / 2) + 1);
+  private readonly answers = new ResponseAfterCommit(this.report, this.logs, () => Math.floor(this.plan.replicas / 2) + 1);
   private readonly frozen = new FrozenSessions(this.report);
   private readonly imported = new ImportedState(this.report, this.source);
 

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { SUPERUSER } from '@grove/history/testing/memory-history';
 import {
   Cluster,
@@ -156,7 +156,7 @@ export class SubtreeRun {
       (succeeded) => (progress.outcome = succeeded),
       (error: unknown) => (progress.outcome = isReported(error) ? false : (error as Error)),
     );
-    for (await nextTurn(); progress.outcome === null || pending.length > 0; await nextTurn()) {
+    for (await nextTick(); progress.outcome === null || pending.length > 0; await nextTick()) {
       const [next] = pending.length === 0 ? [] : pending.splice(random.below(pending.length), 1);
       if (next === undefined) continue;
       interfere();
@@ -240,9 +240,9 @@ export class SubtreeRun {
     const before = this.world.state;
     // A source is read as of the first read, which follows a sync.
     if (request.type !== 'sync') confirmation.initial ??= before;
-    const answer = this.world.execute(plantedRequest(request, this.planted), this.caller);
+    const response = this.world.execute(plantedRequest(request, this.planted), this.caller);
     const after = this.world.state;
-    if (this.trace.enabled) this.trace.add('job', `${describeRequest(request)}: code ${answer.code}`);
+    if (this.trace.enabled) this.trace.add('job', `${describeRequest(request)}: code ${response.code}`);
     // A plan that is made from reads shows each znode as it was when its Stat was read.
     const shown = request.type === 'multiRead' ? request.parts : request.type === 'getData' ? [request] : [];
     for (const { path } of confirmation.actions === null ? shown : []) {
@@ -251,7 +251,7 @@ export class SubtreeRun {
     }
     for (const path of before === after ? [] : changedPaths(before, after)) {
       const [old, now] = [before.get(path), after.get(path)];
-      if (old === undefined) this.created.add(answer.zxid);
+      if (old === undefined) this.created.add(response.zxid);
       if (now !== undefined && isPublic(now.acl) && now.content.includes('"secret'))
         throw new ViolationError('no secret becomes public', `${path} is ${now.content}`);
       if (this.isRestore) this.checkConfirmed(path, before, after, confirmation);
@@ -265,7 +265,7 @@ export class SubtreeRun {
         }
       }
     }
-    return { retryAfterMs: 0, ...answer };
+    return { retryAfterMs: 0, ...response };
   }
 
   private checkConfirmed(path: string, before: State, after: State, { seen, actions }: Confirmation): void {

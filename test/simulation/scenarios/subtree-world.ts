@@ -1,7 +1,7 @@
 import { MemoryHistory, SUPERUSER } from '@grove/history/testing/memory-history';
 import type { SeededRandom } from '@grove/test-kit';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { decodeAnswer, type DecodedAnswer } from '@grove/tree/testing/tree-driver';
+import { decodeAnswer, type DecodedResponse } from '@grove/tree/testing/tree-driver';
 import { EntryKind, Right, encodeOperation, isWrite, type Acl, type Operation, type Stat } from '@grove/wire';
 
 export interface ZnodeState {
@@ -15,7 +15,7 @@ export type State = ReadonlyMap<string, ZnodeState>;
 
 export const ANN = ['x509:CN=ann', 'ip:10.0.0.1'];
 const entry = (rights: number, scheme: string, id: string): Acl => ({ rights, identity: { scheme, id } });
-const world = (rights: number): Acl => entry(rights, 'world', 'anyone');
+const world = (permissions: number): Acl => entry(permissions, 'world', 'anyone');
 const OPEN = [world(Right.all)];
 const PUBLIC_ACLS = [
   OPEN,
@@ -49,7 +49,7 @@ export class SubtreeWorld {
     this.session = this.history.openSession(SUPERUSER);
   }
 
-  execute(operation: Operation, caller: readonly string[], sessionId = 0): DecodedAnswer {
+  execute(operation: Operation, caller: readonly string[], sessionId = 0): DecodedResponse {
     if (operation.type === 'sync') return { zxid: this.history.zxid, code: 0, message: '', result: { type: 'sync' } };
     if (!isWrite(operation.type)) {
       const [request, out] = [encodeOperation(operation), { code: 0, answer: new Uint8Array(0), rows: 0, watch: null }];
@@ -58,9 +58,9 @@ export class SubtreeWorld {
       return decodeAnswer(out.answer.slice());
     }
     this.history.append([{ kind: EntryKind.command, payload: encodeOperation(operation), caller, sessionId }]);
-    const answer = decodeAnswer(this.history.answer);
-    if (answer.code === 0) this.known = null;
-    return answer;
+    const response = decodeAnswer(this.history.answer);
+    if (response.code === 0) this.known = null;
+    return response;
   }
 
   /** All znodes except the root and /zookeeper, parents first. */
@@ -136,7 +136,7 @@ export class SubtreeWorld {
     this.numbers.set(parent, [...(this.numbers.get(parent) ?? []), { number: Number(result.path.slice(-10)), zxid }]);
   }
 
-  write(operation: Operation, sessionId = 0): DecodedAnswer {
+  write(operation: Operation, sessionId = 0): DecodedResponse {
     return this.execute(operation, SUPERUSER, sessionId);
   }
 

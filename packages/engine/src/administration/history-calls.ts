@@ -1,7 +1,7 @@
 import type { ReadCaller } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { HistoryAccess, MembershipCall, SessionResult } from '../api';
-import { QueryRights } from '../authentication/query-rights';
+import { QueryPermissions } from '../authentication/query-permissions';
 import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import type { Refusal } from '../ports';
@@ -40,11 +40,12 @@ export function admitHistoryCall(
         fail(refusal.code, refusal.message);
         return;
       }
-      const rights = new QueryRights(context.tree, caller);
+      const permissions = new QueryPermissions(context.tree, caller);
       const access: HistoryAccess = {
-        view: rights.view,
+        view: permissions.view,
         authenticated: caller.identities,
-        revocation: () => unavailable() ?? loginRefusal(context, caller) ?? (rights.isCurrent(context.tree) ? null : PERMISSIONS_CHANGED),
+        revocation: () =>
+          unavailable() ?? loginRefusal(context, caller) ?? (permissions.isCurrent(context.tree) ? null : PERMISSIONS_CHANGED),
         countRejection: () => {
           context.fairness.shareOf(identities).count('rejected');
         },

@@ -2,7 +2,7 @@ import type { ReadCaller } from '@grove/tree';
 import { CauseMessage, EntryKind, ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
-import { messageOf } from '../responses/empty-answer';
+import { messageOf } from '../responses/empty-response';
 import { failureOf } from '../unary/pending-calls';
 import { LINEARIZABLE } from '../unary/unary-calls';
 

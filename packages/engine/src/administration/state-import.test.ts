@@ -42,13 +42,13 @@ class Importing {
     return { runId: 7, sequence: this.sequence, sourceZxid: SOURCE_ZXID, changes, finish: false, ...fields };
   }
 
-  answerTo(request: ReturnType<typeof requestImport>): SessionResult<{ zxid: number }> {
+  responseTo(request: ReturnType<typeof requestImport>): SessionResult<{ zxid: number }> {
     this.cluster.clock.until(() => request.result !== null, 20_000);
     return request.result ?? { ok: false, code: 0, message: '' };
   }
 
   attempt(batch: ImportBatch, via = this.follower): SessionResult<{ zxid: number }> {
-    return this.answerTo(requestImport(via, batch));
+    return this.responseTo(requestImport(via, batch));
   }
 
   /** Sends the next batch and returns its zxid. */
@@ -61,8 +61,8 @@ class Importing {
   exists(path: string): boolean {
     let code: number | undefined;
     const operation = encodeOperation({ type: 'exists', path, watch: false });
-    this.leader.engine?.call({ operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0 }, (answer) => {
-      code = decodeUnaryAnswer('exists', answer)?.code;
+    this.leader.engine?.call({ operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0 }, (response) => {
+      code = decodeUnaryAnswer('exists', response)?.code;
     });
     this.cluster.clock.until(() => code !== undefined);
     return code === ErrorCode.OK;
@@ -104,7 +104,7 @@ describe('skipping zxids', () => {
     cluster.clock.run(5);
     leader.crash();
     cluster.release();
-    expect(run.answerTo(request)).toEqual({ ok: true, value: { zxid: 15 * EPOCH + 1 } });
+    expect(run.responseTo(request)).toEqual({ ok: true, value: { zxid: 15 * EPOCH + 1 } });
     leader.start();
     run.expectConverged();
     expect(run.exists('/a')).toBe(true);
@@ -188,7 +188,7 @@ describe('refusals', () => {
 
   test('requires a superuser', () => {
     const run = new Importing();
-    expect(run.answerTo(requestImport(run.leader, run.next([]), 'x509:CN=other'))).toMatchObject({ code: ErrorCode.NOAUTH });
+    expect(run.responseTo(requestImport(run.leader, run.next([]), 'x509:CN=other'))).toMatchObject({ code: ErrorCode.NOAUTH });
     expect(run.leader.engine?.importPhase).toBe('none');
   });
 
@@ -322,7 +322,7 @@ test('P9 nothing that promises the latest state is served while ZooKeeper is aut
     const outcomes: { code?: number | undefined; message?: string | undefined }[] = [];
     for (const operation of [read, sync]) {
       const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: NO_BYTES, linearizable: true, minZxid: 0 };
-      follower.engine?.call(call, (answer) => outcomes.push(decodeUnaryAnswer(operation.type, answer) ?? {}));
+      follower.engine?.call(call, (response) => outcomes.push(decodeUnaryAnswer(operation.type, response) ?? {}));
     }
     const watch = follower.engine?.openWatch(
       { path: '/a', recursive: false, startCursor: NO_BYTES, types: [], minZxid: 0, linearizable: true },

@@ -12,7 +12,7 @@ import {
 import type { MembershipCall, SessionResult } from '../api';
 import type { Context } from '../context';
 import { skipFor } from '../log/index-skip';
-import { messageOf } from '../responses/empty-answer';
+import { messageOf } from '../responses/empty-response';
 import { failureOf } from '../unary/pending-calls';
 import { LINEARIZABLE } from '../unary/unary-calls';
 

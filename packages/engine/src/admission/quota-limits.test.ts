@@ -1,4 +1,4 @@
-import { answerToUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
+import { toUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -14,7 +14,7 @@ test.each(['stream', 'unary'])('treats an omitted quota limit as unlimited: %s',
     if (variant === 'stream') return client.do(operation).code;
     const codes: number[] = [];
     const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-    cluster.replica(1).engine?.call(call, (bytes) => codes.push(answerToUnaryResponse('setQuota', bytes)?.code ?? NaN));
+    cluster.replica(1).engine?.call(call, (bytes) => codes.push(toUnaryResponse('setQuota', bytes)?.code ?? NaN));
     cluster.clock.until(() => codes.length > 0);
     return codes[0] ?? NaN;
   };

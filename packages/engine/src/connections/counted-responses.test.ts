@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
+import { ErrorCode, OperationField, encodeResponse } from '@grove/wire';
 import type { EngineObserver } from '../ports';
 import { fakeContext } from '../testing/fake-context';
 import { CountedResponses } from './counted-responses';
@@ -20,7 +20,7 @@ test('matches each result with its operation while the pipeline deepens', () => 
   const expected = Array.from({ length: 300 }, (_, n) => [16 + (n % 31), n % 3 === 0 ? ErrorCode.NOAUTH : ErrorCode.OK] as const);
   const respond = (): void => {
     const id = seen.results.length;
-    responses.answer(id, encodeAnswer({ zxid: id ** 5, code: expected[id]?.[1] ?? 0 }));
+    responses.answer(id, encodeResponse({ zxid: id ** 5, code: expected[id]?.[1] ?? 0 }));
   };
   for (const [n, [field]] of expected.entries()) {
     responses.expect(field);

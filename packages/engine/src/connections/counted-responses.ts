@@ -51,9 +51,9 @@ export class CountedResponses extends SessionResponseBuilder {
     this.reportStart(ErrorCode.OK);
   }
 
-  override answer(id: number, answer: Uint8Array): void {
-    super.answer(id, answer);
-    this.report(codeOf(answer));
+  override answer(id: number, response: Uint8Array): void {
+    super.answer(id, response);
+    this.report(codeOf(response));
   }
 
   override failure(id: number, zxid: number, code: number, message: string, retryAfterMs: number): void {
@@ -101,12 +101,12 @@ export class CountedResponses extends SessionResponseBuilder {
 const reader = new ByteReader();
 
 /** Returns the code of an encoded `Answer`, in which it directly follows the zxid. */
-function codeOf(answer: Uint8Array): number {
+function codeOf(response: Uint8Array): number {
   let at = 0;
-  if (answer[0] === ZXID_KEY) {
+  if (response[0] === ZXID_KEY) {
     at = 1;
-    while ((answer[at] ?? 0) >= 0x80) at += 1;
+    while ((response[at] ?? 0) >= 0x80) at += 1;
     at += 1;
   }
-  return answer[at] === CODE_KEY ? reader.reset(answer, at + 1, answer.length).int32() : ErrorCode.OK;
+  return response[at] === CODE_KEY ? reader.reset(response, at + 1, response.length).int32() : ErrorCode.OK;
 }

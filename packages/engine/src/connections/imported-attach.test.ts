@@ -76,7 +76,7 @@ test.each([
     const builder = new SessionRequestBuilder();
     builder.request(1, 0, 0, 0, encodeOperation({ type: 'addAuth', credential: { scheme: 'digest', credential: encodeUtf8('ann:x') } }));
     first.stream?.receive(builder.take());
-    expect(first.client.answerTo(1).code).toBe(0);
+    expect(first.client.responseTo(1).code).toBe(0);
   }
   first.stream?.disconnected();
   cutOffFollower();

@@ -1,7 +1,7 @@
 import { ErrorCode, type Operation } from '@grove/wire';
 import type { SessionStream } from '../api';
-import { EVENTS_PER_TURN } from '../delivery/event-dispatch';
-import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
+import { EVENTS_PER_TICK } from '../delivery/event-dispatch';
+import { FRAMES_PER_TICK } from '../delivery/outgoing-frames';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -72,8 +72,8 @@ describe('ten thousand sessions', () => {
     expect(clients.every((client) => client.events.length === 1)).toBe(true);
     // The work per tick stayed bounded, regardless of the number of sessions.
     expect(testCluster.work.events).toBe(SESSIONS);
-    expect(peak.events).toBeLessThanOrEqual(EVENTS_PER_TURN);
-    expect(peak.frames).toBeLessThanOrEqual(FRAMES_PER_TURN);
+    expect(peak.events).toBeLessThanOrEqual(EVENTS_PER_TICK);
+    expect(peak.frames).toBeLessThanOrEqual(FRAMES_PER_TICK);
 
     // Sessions that keep pinging must not expire because the server was busy.
     for (let round = 0; round < 4; round += 1) {
@@ -102,7 +102,7 @@ describe('fairness between sessions', () => {
     const beganMs = testCluster.clock.nowMs;
     const read = small.add({ type: 'getData', path: '/small', watch: false });
     small.flush();
-    expect(small.answerTo(read).code).toBe(0);
+    expect(small.responseTo(read).code).toBe(0);
     // The read is answered in the same tick, before any of the other session's writes is committed.
     expect([testCluster.clock.nowMs - beganMs, greedy.answers.length - responsesBefore]).toEqual([0, 0]);
     small.do(set('/small', 1));

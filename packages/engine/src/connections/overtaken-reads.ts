@@ -1,11 +1,11 @@
-import { ErrorCode, OperationField, encodeAnswer, type ReadAtRequest, type RequestView } from '@grove/wire';
-import { QueryRights } from '../authentication/query-rights';
+import { ErrorCode, OperationField, encodeResponse, type ReadAtRequest, type RequestView } from '@grove/wire';
+import { QueryPermissions } from '../authentication/query-permissions';
 import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import type { PastZnodes } from '../ports';
-import { readPast, type PastAnswer } from '../reads/past-read';
+import { readPast, type PastResponse } from '../reads/past-read';
 import { readWork, type WaitingReader } from '../reads/read-budget';
-import { resultFieldOf, zxidOf } from '../responses/empty-answer';
+import { resultFieldOf, zxidOf } from '../responses/empty-response';
 import { HeldRequests } from './held-requests';
 import { wasRejected } from './request-gate';
 import type { SessionConnection } from './session-connection';
@@ -24,12 +24,12 @@ const READ_OVERTAKEN =
 /** A request that takes effect as of `zxid`. `past` is null if the request returns nothing of the tree. */
 export interface OvertakenRead {
   readonly zxid: number;
-  readonly past: PastAnswer | null;
+  readonly past: PastResponse | null;
 }
 
-export function impossibleAt(zxid: number): PastAnswer {
+export function impossibleAt(zxid: number): PastResponse {
   const code = ErrorCode.READOVERTAKEN;
-  return { code, answer: encodeAnswer({ zxid, code, message: READ_OVERTAKEN }), watch: null };
+  return { code, answer: encodeResponse({ zxid, code, message: READ_OVERTAKEN }), watch: null };
 }
 
 /**
@@ -131,18 +131,18 @@ export class OvertakenReads implements WaitingReader {
     const { sessionId, isLive } = this.connection;
     // Only an attach through the log stops the writes of earlier connections. Without a leader, they may be applied at any time.
     if (sequence > (tree.session(sessionId)?.lastSequence ?? Infinity)) return isLive ? null : tree.appliedZxid;
-    const answer = tree.storedAnswer(sessionId, sequence);
-    return answer === null ? 0 : zxidOf(answer) - 1;
+    const response = tree.storedResponse(sessionId, sequence);
+    return response === null ? 0 : zxidOf(response) - 1;
   }
 
   /** Returns true if an applied write with this or a higher sequence number has added an identity to the session. */
   private hasLoginFrom(sequence: number): boolean {
     const { logins } = this;
     for (let next = Math.max(sequence, logins.sequence + 1); ; next += 1) {
-      const answer = this.context.tree.storedAnswer(this.connection.sessionId, next);
-      if (answer === null) return logins.found >= sequence;
+      const response = this.context.tree.storedResponse(this.connection.sessionId, next);
+      if (response === null) return logins.found >= sequence;
       logins.sequence = next;
-      if (resultFieldOf(answer) === OperationField.addAuth) logins.found = next;
+      if (resultFieldOf(response) === OperationField.addAuth) logins.found = next;
     }
   }
 
@@ -152,18 +152,18 @@ export class OvertakenReads implements WaitingReader {
     const port = context.ports.pastStates;
     this.deadlineMs = Math.min(this.deadlineMs, context.nowMs() + QUERIES_MS_MAX);
     if (port === undefined || context.nowMs() > this.deadlineMs) return false;
-    const rights = new QueryRights(context.tree, connection.reader);
+    const permissions = new QueryPermissions(context.tree, connection.reader);
     const finish = (znodes: PastZnodes): void => {
       this.query = null;
-      onResult(rights.isCurrent(context.tree) ? znodes : 'unavailable');
+      onResult(permissions.isCurrent(context.tree) ? znodes : 'unavailable');
       context.readBudget.wait(this);
     };
     const identity = identityName(withSessionIdentities(context.tree, connection.reader));
-    this.query = { finish, cancel: port.read(request, { ...rights.view, isOvertakenRead: true }, identity, finish) };
+    this.query = { finish, cancel: port.read(request, { ...permissions.view, isOvertakenRead: true }, identity, finish) };
     return true;
   }
 
-  private keep(id: number, zxid: number, past: PastAnswer | null): true {
+  private keep(id: number, zxid: number, past: PastResponse | null): true {
     this.prepared.set(id, { zxid, past });
     this.count(past?.answer.length ?? 0);
     return true;

@@ -3,8 +3,8 @@ import { ByteWriter, END_OF_ZXID, ErrorCode, OperationField, encodeCursor, type 
 import { withRemedy } from '../remedies';
 import type { Context } from '../context';
 import { readWork } from '../reads/read-budget';
-import { emptyAnswer } from '../responses/empty-answer';
-import { explained } from '../responses/failed-answer';
+import { emptyResponse } from '../responses/empty-response';
+import { explained } from '../responses/failed-response';
 import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import { missedSince } from '../watches/past-watch';
@@ -41,7 +41,7 @@ export class ReadExecutor {
     const { context, watcher } = this;
     let work = 1;
     const overtaken = watcher.overtaken?.take(id);
-    if (overtaken !== undefined) work = this.answerOvertaken(id, field, frame.subarray(start, end), overtaken);
+    if (overtaken !== undefined) work = this.respondToOvertaken(id, field, frame.subarray(start, end), overtaken);
     else if (field === OperationField.sync || isWatchOperation(field)) {
       this.respondToWatchRequest(
         id,
@@ -71,7 +71,7 @@ export class ReadExecutor {
   }
 
   /** Sends the response to a request that takes effect as of an earlier zxid, with the events that its watch has had since then. */
-  private answerOvertaken(id: number, field: number, operation: Uint8Array, { zxid, past }: OvertakenRead): number {
+  private respondToOvertaken(id: number, field: number, operation: Uint8Array, { zxid, past }: OvertakenRead): number {
     const { tree, watches, options, watchBudget, readBudget } = this.context;
     const { watcher, builder } = this;
     const watch = past?.watch ?? (field === OperationField.addWatch ? decodeAddWatch(operation) : null);
@@ -92,11 +92,11 @@ export class ReadExecutor {
       this.respondToWatchRequest(id, field, code, zxid);
       return 1;
     }
-    const answer = new ByteWriter();
-    answer.append(past === null ? emptyAnswer(zxid, field) : explained(past, field));
-    answer.append(missed.events);
-    const work = readWork(0, answer.byteLength);
-    builder.answer(id, answer.take());
+    const response = new ByteWriter();
+    response.append(past === null ? emptyResponse(zxid, field) : explained(past, field));
+    response.append(missed.events);
+    const work = readWork(0, response.byteLength);
+    builder.answer(id, response.take());
     return work;
   }
 
@@ -199,7 +199,7 @@ export class ReadExecutor {
   }
 
   private respondToWatchRequest(id: number, field: number, code: number, zxid = this.context.tree.appliedZxid): void {
-    if (code === 0) this.builder.answer(id, emptyAnswer(zxid, field));
+    if (code === 0) this.builder.answer(id, emptyResponse(zxid, field));
     else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id, zxid);
     else this.builder.failure(id, zxid, code, withRemedy(code, '', field), 0);
   }

@@ -6,7 +6,7 @@ import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
 import type { SessionConnection } from './session-connection';
 
 /** Number of requests that a session may start before the identity's next waiter has its turn. */
-const REQUESTS_PER_TURN = 64;
+const REQUESTS_PER_TICK = 64;
 /** If this many requests are waiting, further frames can wait undecoded. */
 const BACKED_UP_REQUESTS = 1_024;
 const NO_FRAME = new Uint8Array(0);
@@ -139,7 +139,7 @@ export class RequestGate implements ShareWaiter {
       const share = this.identity;
       const next = this.waiting[this.head];
       if (share === null || next === undefined) return;
-      const hasTurn = started < REQUESTS_PER_TURN || next.frame === this.setWatchesFrame;
+      const hasTurn = started < REQUESTS_PER_TICK || next.frame === this.setWatchesFrame;
       if (hasTurn && (wasRejected(next.frame) || this.tryStart(share, next.frame, next.request))) this.startOldest();
       else {
         share.wait(this, isWrite(next.request.operationField));

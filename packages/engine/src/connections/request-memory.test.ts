@@ -25,7 +25,7 @@ test('the memory used by the queued reads of a session is counted and limited', 
   }
   expect(memoryBytes() - before).toBeGreaterThan(0.9 * LIMIT);
   expect(memoryBytes() - before).toBeLessThanOrEqual(LIMIT);
-  expect(client.answerTo(last).code).toBe(ErrorCode.THROTTLEDOP);
+  expect(client.responseTo(last).code).toBe(ErrorCode.THROTTLEDOP);
   cluster.clock.run(100);
   expect(memoryBytes()).toBe(before);
 });
@@ -38,7 +38,7 @@ test('small reads between large writes are not rejected', () => {
     last = client.add({ type: 'exists', path: '/a', watch: false });
     client.flush();
   }
-  client.answerTo(last);
+  client.responseTo(last);
   expect(client.answers.filter(({ code }) => code !== 0)).toEqual([]);
 });
 

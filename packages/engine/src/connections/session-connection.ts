@@ -6,8 +6,8 @@ import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
 import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
-import { zxidOf } from '../responses/empty-answer';
-import { THROTTLED_EARLIER, TOO_MANY_STORED_ANSWERS, explained } from '../responses/failed-answer';
+import { zxidOf } from '../responses/empty-response';
+import { THROTTLED_EARLIER, TOO_MANY_STORED_RESPONSES, explained } from '../responses/failed-response';
 import type { Activity } from '../sessions/session-reports';
 import type { SharedEvent } from '../watches/encoded-events';
 import { AddAuthRequests } from './add-auth-requests';
@@ -42,7 +42,7 @@ const NO_IDENTITIES: readonly string[] = [];
 const DEFAULT_OPTIONS: StreamOptions = {};
 
 /** A connection whose output is buffered until the end of the tick. */
-export type BufferedConnection = Pick<SessionConnection, 'dirty' | 'endOfTurn'>;
+export type BufferedConnection = Pick<SessionConnection, 'dirty' | 'endOfTick'>;
 
 /**
  * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
@@ -103,8 +103,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private hasSentSinceKeepalive = false;
   private echoedAtMs = 0;
   private hasWritten = false;
-  private requestsInTurn = 0;
-  private requestsInLastTurn = 0;
+  private requestsInTick = 0;
+  private requestsInLastTick = 0;
 
   /** The identity used to authorize reads. A session's identities are replicated; a read-only connection has only local identities. */
   reader: ReadCaller;
@@ -249,7 +249,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
    * because the session never drops a stored response before it is acknowledged.
    */
   private stopWithoutAcknowledgements(): void {
-    if (this.writes.keepsTooManyAnswers)
+    if (this.writes.keepsTooManyResponses)
       this.end(
         ErrorCode.THROTTLEDOP,
         'too many unacknowledged responses in this session: acknowledge them by sending `acknowledged_sequence`',
@@ -367,7 +367,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const zxid = this.replay?.deliveredZxid ?? this.context.events.deliveredZxid;
     this.builder.pong(id, zxid, this.confirmedMsAgo(nowMs), this.isLive ? this.context.health.behindMs : 0);
     // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
-    if (isAlone && this.requestsInTurn === 0) this.flush();
+    if (isAlone && this.requestsInTick === 0) this.flush();
     else this.context.frames.markDirty(this);
   }
 
@@ -392,7 +392,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (!this.isServed) return;
-    this.requestsInTurn += 1;
+    this.requestsInTick += 1;
     this.builder.expect(request.operationField);
     if (this.queue.length + this.gate.length >= 2 * this.context.options.maxOutstandingRequests) {
       this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.context.options.maxOutstandingRequests}`);
@@ -528,14 +528,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (field === OperationField.addAuth) this.onIdentities();
     const refusal = this.queue.headRefusal();
     this.writes.popApplied();
-    this.context.traffic.countAnswer();
+    this.context.traffic.countResponse();
     // An empty response means that the client retried a write whose response it had already acknowledged, so the response is no longer
     // stored.
     if (outcome.answer.length === 0)
       this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'the response was already acknowledged and is no longer stored', 0);
     else if (outcome.code === refusal?.code || outcome.code === ErrorCode.THROTTLEDOP) {
       // The log entry of a rejected write has only the code. If the request is a retry, the response is that of the first attempt.
-      const message = outcome.code === refusal?.code ? refusal.message : outcome.repeated ? THROTTLED_EARLIER : TOO_MANY_STORED_ANSWERS;
+      const message = outcome.code === refusal?.code ? refusal.message : outcome.repeated ? THROTTLED_EARLIER : TOO_MANY_STORED_RESPONSES;
       const retryAfterMs = outcome.code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, message, retryAfterMs);
     } else this.builder.answer(requestId, explained(outcome, field));
@@ -605,9 +605,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** Called at the end of a tick in which this connection was marked dirty. */
-  endOfTurn(): void {
-    this.requestsInLastTurn = this.requestsInTurn;
-    this.requestsInTurn = 0;
+  endOfTick(): void {
+    this.requestsInLastTick = this.requestsInTick;
+    this.requestsInTick = 0;
     if (this.wasDrained) this.drained();
     if (this.held.length > 0) this.takeHeld(() => !this.writes.isWindowFull);
     this.flush();
@@ -620,8 +620,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else if (this.isLive && !this.dirty && this.confirmedMsAgo() * 3 < this.timeoutMs) this.sendBuffered();
   }
 
-  answerIfAlone(): void {
-    if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
+  respondIfAlone(): void {
+    if (this.requestsInTick === 1 && this.requestsInLastTick === 1 && this.queue.length === 0 && !this.isSending) this.flush();
     else if (this.context.forwarder.hasSingleWrite && !this.isSending) this.context.writes.forwardNow();
   }
 

@@ -201,7 +201,7 @@ test.each([1, 2, 3])(
         const id = client.add(set('/app'));
         cluster.clock.after(cluster.random(), () => client.flush());
         granted.unshift({ zxid: root.do(set(POLICY_PATH, policyOf(isGranted ? [ALL] : []))).zxid, isGranted });
-        const { zxid, code } = client.answerTo(id);
+        const { zxid, code } = client.responseTo(id);
         expect(code).toBe(granted.find((change) => change.zxid < zxid)?.isGranted === true ? 0 : ErrorCode.NOAUTH);
       }
       victim.start();

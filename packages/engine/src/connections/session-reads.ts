@@ -2,8 +2,8 @@ import { ErrorCode, OperationField, type RequestView, type SessionResponseBuilde
 import { REQUEST_MEMORY_FULL } from '../admission/admission';
 import type { Context } from '../context';
 import { outdatedReadRefusal } from '../reads/outdated-state';
-import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance, type WaitingReader } from '../reads/read-budget';
-import { emptyAnswer } from '../responses/empty-answer';
+import { BLOCKING_WORK_PER_TICK, BlockingReadAllowance, type WaitingReader } from '../reads/read-budget';
+import { emptyResponse } from '../responses/empty-response';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import type { ClientBacklog } from './client-backlog';
 import { FRAME_BYTES_MAX, ReadExecutor } from './read-executor';
@@ -62,7 +62,7 @@ export class SessionReads implements WaitingReader {
     }
     const isLinearizable = field === OperationField.sync || request.consistency === 2;
     // A local read at a stale replica waits like a linearizable one, which bounds its staleness (P13).
-    if (isLinearizable || (!this.context.lease.allowsLocalReadsInTurn() && this.connection.isLive)) {
+    if (isLinearizable || (!this.context.lease.allowsLocalReadsInTick() && this.connection.isLive)) {
       const ticket = this.enqueue(isLinearizable ? QueuedKind.linearizable : QueuedKind.catchingUp, frame, request);
       // Request the read index now, so that this wait overlaps with the wait for earlier writes.
       if (ticket !== null) this.readyWhenLinearizable(ticket);
@@ -170,7 +170,7 @@ export class SessionReads implements WaitingReader {
       }
       const field = this.queue.headField();
       // Reads that block the apply loop have their own budget, so that other reads cannot starve them.
-      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TURN : readBudget.isSpent;
+      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TICK : readBudget.isSpent;
       const isRefused = isSpent && all && field !== OperationField.setWatches && this.blockingAllowance.isSpent(this.context.nowMs());
       if (isSpent && !isRefused) {
         // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first request could deliver an event that
@@ -257,7 +257,7 @@ export class SessionReads implements WaitingReader {
   private sendFailure(id: number, code: number, message: string): void {
     const zxid = this.connection.overtaken?.take(id)?.zxid ?? this.context.tree.appliedZxid;
     const retryAfterMs = code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
-    if (code === ErrorCode.OK) this.builder.answer(id, emptyAnswer(zxid, OperationField.addAuth));
+    if (code === ErrorCode.OK) this.builder.answer(id, emptyResponse(zxid, OperationField.addAuth));
     else this.builder.failure(id, zxid, code, message, retryAfterMs);
     this.context.frames.markDirty(this.connection);
     this.connection.endAfter(id);

@@ -6,7 +6,7 @@ import { NO_OWNER, NOOP_ENTRY } from '../log/forwarder';
 import type { RequestGate } from './request-gate';
 import { QueuedKind, type RequestQueue } from './request-queue';
 import type { SessionConnection } from './session-connection';
-import { hasTooManyStoredAnswers } from './stored-answers';
+import { hasTooManyStoredResponses } from './stored-responses';
 
 /**
  * Maximum bytes of in-flight writes per session. Further frames wait outside the forwarding queue that all sessions share, so that a busy
@@ -46,15 +46,15 @@ export class SessionWrites {
     const { acknowledgedSequence, context, owner } = this;
     if (acknowledgedSequence <= this.loggedSequence) return;
     this.loggedSequence = acknowledgedSequence;
-    if ((context.tree.session(owner.sessionId)?.storedAnswerBytes ?? 0) <= IDLE_RESPONSE_BYTES_MAX) return;
+    if ((context.tree.session(owner.sessionId)?.storedResponseBytes ?? 0) <= IDLE_RESPONSE_BYTES_MAX) return;
     const entry = { ...NOOP_ENTRY, sessionId: owner.sessionId, generation: owner.generation, acknowledgedSequence };
     context.forwarder.add(NO_OWNER, 0, entry, NO_BYTES, 0, 0);
   }
 
   /** True if the session has too many stored responses. Responses remain in the replicated state until the client acknowledges them. */
-  get keepsTooManyAnswers(): boolean {
+  get keepsTooManyResponses(): boolean {
     const session = this.context.tree.session(this.owner.sessionId);
-    return session !== undefined && hasTooManyStoredAnswers(session, this.acknowledgedSequence);
+    return session !== undefined && hasTooManyStoredResponses(session, this.acknowledgedSequence);
   }
 
   /** Forwards a write. A write rejected at admission is logged as a no-op so that it still consumes its sequence number (P8). */

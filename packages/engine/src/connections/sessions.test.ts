@@ -1,5 +1,5 @@
 import { ErrorCode, encodeOperation, encodeUtf8, type MultiPart, type Operation } from '@grove/wire';
-import { TestClient, create, type TestAnswer } from '../testing/test-client';
+import { TestClient, create, type TestResponse } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
 function followersOf(testCluster: TestCluster): number[] {
@@ -48,7 +48,7 @@ describe('overload', () => {
     expect(peak).toBeGreaterThan(200_000);
     expect(peak).toBeLessThan(2 * 200_000 + 256 * 1024 + 10_000 + 50_000);
     testCluster.release();
-    const responses = clients.map((client, at) => (requestIds[at] ?? []).map((id): TestAnswer => client.answerTo(id)));
+    const responses = clients.map((client, at) => (requestIds[at] ?? []).map((id): TestResponse => client.responseTo(id)));
     const done = responses.flat().filter(({ code }) => code === 0).length;
     const throttled = responses.flat().filter(({ code }) => code === ErrorCode.THROTTLEDOP);
     expect(done + throttled.length).toBe(1800);
@@ -132,7 +132,7 @@ describe('overload', () => {
     const accepted = client.add(create('/b', data(1000)));
     client.flush();
     testCluster.clock.until(() => client.answers.length === 3);
-    expect([tooLarge, tooMany, accepted].map((id) => client.answerTo(id).code)).toEqual([
+    expect([tooLarge, tooMany, accepted].map((id) => client.responseTo(id).code)).toEqual([
       ErrorCode.DATATOOLARGE,
       ErrorCode.BADARGUMENTS,
       0,
@@ -310,7 +310,7 @@ describe('session lifecycle', () => {
     const write = client.add(create('/b'));
     const read = client.add({ type: 'exists', path: '/b', watch: false });
     client.flush();
-    expect([never, linearizable, write, read].map((id) => client.answerTo(id).code)).toEqual([
+    expect([never, linearizable, write, read].map((id) => client.responseTo(id).code)).toEqual([
       ErrorCode.BADARGUMENTS,
       ErrorCode.BADARGUMENTS,
       0,
@@ -421,8 +421,8 @@ describe('identities', () => {
     const client = new TestClient(testCluster).open(host);
     const ids = [create('/a'), addAuth('ann:secret'), { type: 'whoAmI' } as const, create('/b')].map((operation) => client.add(operation));
     client.flush();
-    expect(ids.map((id) => client.answerTo(id).code)).toEqual([0, 0, 0, 0]);
-    const me = client.answerTo(ids[2] ?? 0).result;
+    expect(ids.map((id) => client.responseTo(id).code)).toEqual([0, 0, 0, 0]);
+    const me = client.responseTo(ids[2] ?? 0).result;
     const digest = me?.type === 'whoAmI' ? me.identities.find(({ scheme }) => scheme === 'digest') : undefined;
     expect(digest?.id.startsWith('ann')).toBe(true);
     // A retry gets the same response, because the sequence number was consumed.
@@ -523,7 +523,7 @@ describe('identities', () => {
     client.flush();
     testCluster.clock.until(() => client.ended !== null);
     expect(client.ended?.code).toBe(ErrorCode.AUTHFAILED);
-    expect([before, bad].map((id) => client.answers.find((answer) => answer.id === id)?.code)).toEqual([0, ErrorCode.AUTHFAILED]);
+    expect([before, bad].map((id) => client.answers.find((response) => response.id === id)?.code)).toEqual([0, ErrorCode.AUTHFAILED]);
     client.attach(2);
     testCluster.clock.until(() => client.generation === 2);
     expect(client.lastSequence).toBe(2);

@@ -14,13 +14,13 @@ const append = (commitIndex: number, term = 2): Append => ({
 });
 
 /** Returns the commit notices sent at the end of a tick at `nowMs`, and the time when the next notice is due. */
-function endOfTurn(notices: CommitNotices, nowMs = 0): { sent: [number, number][]; dueMs: number | null } {
+function endOfTick(notices: CommitNotices, nowMs = 0): { sent: [number, number][]; dueMs: number | null } {
   const sent: [number, number][] = [];
   const dueMs = notices.takeDue(nowMs, (to, { commitIndex }) => sent.push([to, commitIndex]));
   return { sent, dueMs };
 }
 
-const taken = (notices: CommitNotices, nowMs = 0): [number, number][] => endOfTurn(notices, nowMs).sent;
+const taken = (notices: CommitNotices, nowMs = 0): [number, number][] => endOfTick(notices, nowMs).sent;
 
 test('only a heartbeat with round 0 is a commit notice', () => {
   expect(isCommitNotice(notice(1))).toBe(true);
@@ -64,16 +64,16 @@ describe('a follower with no waiting clients', () => {
     notices.onReport(2, true);
     notices.add(2, notice(7), 100);
     notices.add(3, notice(7), 100);
-    expect(endOfTurn(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + NOTICE_DELAY_MS_MAX });
+    expect(endOfTick(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + NOTICE_DELAY_MS_MAX });
     // No new notice was added, so no flush is needed.
     expect(notices.isWaiting).toBe(false);
     // A later commit does not extend the delay.
     notices.add(2, notice(8), 103);
-    expect(endOfTurn(notices, 103)).toEqual({ sent: [], dueMs: 100 + NOTICE_DELAY_MS_MAX });
-    expect(endOfTurn(notices, 100 + NOTICE_DELAY_MS_MAX)).toEqual({ sent: [[2, 8]], dueMs: null });
+    expect(endOfTick(notices, 103)).toEqual({ sent: [], dueMs: 100 + NOTICE_DELAY_MS_MAX });
+    expect(endOfTick(notices, 100 + NOTICE_DELAY_MS_MAX)).toEqual({ sent: [[2, 8]], dueMs: null });
     notices.add(2, notice(9), 200);
     notices.carriedBy(2, append(9));
-    expect(endOfTurn(notices, 300)).toEqual({ sent: [], dueMs: null });
+    expect(endOfTick(notices, 300)).toEqual({ sent: [], dueMs: null });
   });
 
   test('is notified immediately after it forwards a write or reports a watch', () => {
@@ -94,7 +94,7 @@ describe('a follower with no waiting clients', () => {
     notices.add(2, notice(7), 0);
     expect(notices.takeFor(2)).toEqual(notice(7));
     expect(notices.takeFor(2)).toBeUndefined();
-    expect(endOfTurn(notices, 100)).toEqual({ sent: [], dueMs: null });
+    expect(endOfTick(notices, 100)).toEqual({ sent: [], dueMs: null });
   });
 
   test('is notified immediately again after a leader change', () => {

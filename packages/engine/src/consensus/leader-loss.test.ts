@@ -104,7 +104,7 @@ describe('a paused leader that receives a request before learning that it was de
     client.flush();
     expect(client.answers).toHaveLength(1);
     testCluster.replica(leader).resume();
-    const response = client.answerTo(read);
+    const response = client.responseTo(read);
     expect(response.result).toMatchObject({ data: Uint8Array.of(110), stat: { version: 1 } });
     testCluster.assertHealthy();
   });

@@ -7,11 +7,11 @@ import { SharedEvents } from '../watches/encoded-events';
 import { changesReadAccess, isVisible, mayReceive } from '../watches/event-visibility';
 
 /** Per-tick limits on changes examined, events sent and bytes sent. */
-export const CHANGES_PER_TURN = 2_000;
-export const EVENTS_PER_TURN = 2_000;
-const BYTES_PER_TURN = 4 * 1024 * 1024;
+export const CHANGES_PER_TICK = 2_000;
+export const EVENTS_PER_TICK = 2_000;
+const BYTES_PER_TICK = 4 * 1024 * 1024;
 /** Time limit for delivering events in one tick, and how often the clock is read to check that limit. */
-const DISPATCH_MS_PER_TURN = 8;
+const DISPATCH_MS_PER_TICK = 8;
 const EVENTS_PER_CLOCK_CHECK = 64;
 /**
  * If an entry with several changes can produce at most this many events, its events are delivered in one tick and need no resume cursors.
@@ -62,7 +62,7 @@ export class EventDispatch {
   private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;
   private bytesLeft = 0;
-  private turnStartMs = 0;
+  private tickStartMs = 0;
   private eventsSent = 0;
 
   constructor(private readonly context: Context) {}
@@ -116,20 +116,20 @@ export class EventDispatch {
       const values = tree.valuesAt(position);
       bytes += (values?.data?.length ?? 0) + (values?.previousData?.length ?? 0);
     }
-    return bytes * this.context.watches.watchers > BYTES_PER_TURN;
+    return bytes * this.context.watches.watchers > BYTES_PER_TICK;
   }
 
   /** Returns false if delivery must continue in the next tick. */
   private deliverUpTo(next: number): boolean {
-    this.eventsLeft = EVENTS_PER_TURN;
-    this.bytesLeft = BYTES_PER_TURN;
-    this.turnStartMs = this.context.nowMs();
+    this.eventsLeft = EVENTS_PER_TICK;
+    this.bytesLeft = BYTES_PER_TICK;
+    this.tickStartMs = this.context.nowMs();
     if (this.change !== null) {
       if (!this.context.watches.resumeDelivery(this.deliver, this.isSpent)) return false;
       this.change = null;
     }
     const { history } = this.context.tree;
-    const end = Math.min(next, this.position + CHANGES_PER_TURN);
+    const end = Math.min(next, this.position + CHANGES_PER_TICK);
     // Stop early if no watches remain. This is safe because no watch can be set until delivery finishes.
     while (this.position < end && this.context.watches.size > 0) {
       if (this.isSpent()) return false;
@@ -171,7 +171,7 @@ export class EventDispatch {
   private readonly isSpent = (): boolean => {
     if (this.isUnsplittable) return false;
     if (this.eventsLeft <= 0 || this.bytesLeft <= 0) return true;
-    return this.eventsLeft % EVENTS_PER_CLOCK_CHECK === 0 && this.context.nowMs() - this.turnStartMs > DISPATCH_MS_PER_TURN;
+    return this.eventsLeft % EVENTS_PER_CLOCK_CHECK === 0 && this.context.nowMs() - this.tickStartMs > DISPATCH_MS_PER_TICK;
   };
 
   private closeZxid(): boolean {

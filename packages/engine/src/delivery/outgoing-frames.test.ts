@@ -5,7 +5,7 @@ function fanOut(clients: number) {
   const clock = { nowMs: 0 };
   const frames = new OutgoingFrames(fakeContext({ nowMs: () => clock.nowMs }));
   const sent: number[] = [];
-  const connections = Array.from({ length: clients }, (_, n) => ({ dirty: false, endOfTurn: () => void sent.push(n) }));
+  const connections = Array.from({ length: clients }, (_, n) => ({ dirty: false, endOfTick: () => void sent.push(n) }));
   const notifyAll = (bytes: number): void => connections.forEach((connection) => frames.markEvent(connection, bytes));
   return { clock, frames, sent, connections, notifyAll };
 }

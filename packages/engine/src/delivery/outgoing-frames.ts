@@ -5,9 +5,9 @@ import type { Context } from '../context';
  * Maximum clients flushed per tick. Sending a frame over HTTP/2 takes tens of microseconds, so flushing 10,000 clients at once would block
  * the event loop for about 300 ms.
  */
-export const FRAMES_PER_TURN = 500;
+export const FRAMES_PER_TICK = 500;
 /** Time limit for sending frames in one tick, and how often the clock is read to check that limit. */
-const SENDING_MS_PER_TURN = 8;
+const SENDING_MS_PER_TICK = 8;
 const FRAMES_PER_CLOCK_CHECK = 32;
 /** If at most this many clients are waiting, their responses are sent immediately after a commit. */
 const FRAMES_AT_ONCE = 4;
@@ -72,7 +72,7 @@ export class OutgoingFrames {
 
   /** True if flushing the waiting clients would take at least two ticks, so the apply loop must pause. */
   get isBehind(): boolean {
-    return this.waiting.length + (this.batchBytes >= BATCH_BYTES_MAX ? this.batch.size : 0) >= 2 * FRAMES_PER_TURN;
+    return this.waiting.length + (this.batchBytes >= BATCH_BYTES_MAX ? this.batch.size : 0) >= 2 * FRAMES_PER_TICK;
   }
 
   /** Sends frames at the end of a tick. */
@@ -82,15 +82,15 @@ export class OutgoingFrames {
     const { waiting } = this;
     if (waiting.length === 0) return;
     this.waiting = [];
-    const count = Math.min(waiting.length, FRAMES_PER_TURN);
+    const count = Math.min(waiting.length, FRAMES_PER_TICK);
     const startMs = count > FRAMES_PER_CLOCK_CHECK ? this.context.nowMs() : 0;
     let sent = 0;
     for (; sent < count; sent += 1) {
       const connection = waiting[sent];
       if (connection === undefined) break;
-      if (sent > 0 && sent % FRAMES_PER_CLOCK_CHECK === 0 && this.context.nowMs() - startMs > SENDING_MS_PER_TURN) break;
+      if (sent > 0 && sent % FRAMES_PER_CLOCK_CHECK === 0 && this.context.nowMs() - startMs > SENDING_MS_PER_TICK) break;
       connection.dirty = false;
-      connection.endOfTurn();
+      connection.endOfTick();
     }
     // Connections that were not flushed in this tick stay ahead of the connections that were queued during this flush.
     if (sent < waiting.length) this.waiting = waiting.slice(sent).concat(this.waiting);

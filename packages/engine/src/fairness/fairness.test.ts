@@ -42,15 +42,15 @@ function send(client: TestClient, count: number, operationOf: (n: number) => Ope
 }
 
 function callMany(cluster: TestCluster, count: number, operation: typeof SET | typeof GET): { code: number; message: string }[] {
-  const answers: { code: number; message: string }[] = [];
+  const responses: { code: number; message: string }[] = [];
   const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: FLOODER };
   for (let n = 0; n < count; n++) {
     cluster.replica(1).engine?.call({ ...call, operation: encodeOperation(operation) }, (bytes) => {
       const { code = NaN, message = '' } = decodeUnaryAnswer(operation.type, bytes) ?? {};
-      answers.push({ code, message });
+      responses.push({ code, message });
     });
   }
-  return answers;
+  return responses;
 }
 
 const alice = encodeLogin({ identities: ['user:alice', 'sasl:alice'], expiresAtMs: 0, userId: '7' });
@@ -135,7 +135,7 @@ describe('fair scheduling', () => {
     second.flush();
     expect(memory()).toBeGreaterThan(before + 500_000);
     first.disconnect();
-    expect(second.answerTo(id).code).toBe(0);
+    expect(second.responseTo(id).code).toBe(0);
     expect(memory()).toBeLessThan(before + 100_000);
   });
 
@@ -165,10 +165,10 @@ describe('the rate limit', () => {
 
   test('lets one second of unary calls wait, and rejects the rest with the cause', () => {
     const { cluster, usageOf } = setUp({ identityRateMax: 100 });
-    const answers = callMany(cluster, 250, GET);
+    const responses = callMany(cluster, 250, GET);
     cluster.clock.run(1_100);
-    expect(answers.filter(({ code }) => code === 0)).toHaveLength(200);
-    expect(answers.find(({ code }) => code !== 0)).toEqual({
+    expect(responses.filter(({ code }) => code === 0)).toHaveLength(200);
+    expect(responses.find(({ code }) => code !== 0)).toEqual({
       code: ErrorCode.THROTTLEDOP,
       message: expect.stringContaining('ip:10.0.0.1 has exceeded its limit of 100 requests per second') as string,
     });

@@ -28,7 +28,7 @@ function guarded({ voters = [1, 2, 3], learners = [] as number[], leader = 1 } =
     guard.onBlockEnd();
   };
   const receive = (peer: number, zxid: number, digest: string): void =>
-    sampler.onSamples(peer, { ...NO_SAMPLES, zxid, digest, source: guard.witnesses.sourceOf(peer) });
+    sampler.onSamples(peer, { ...NO_SAMPLES, zxid, digest, source: guard.digestSources.sourceOf(peer) });
   const announce = (agreedZxid: number, agreedDigest: string): void =>
     sampler.onSamples(leader, { ...NO_SAMPLES, agreedZxid, agreedDigest, source: 0 });
   for (const { zxid, digest } of own) apply(zxid, digest);
@@ -112,9 +112,9 @@ test.each([
   expect(sampler.agreed).toBeNull();
 });
 
-test('P11: a copy that has passed on a later state stays one witness with its own copy, and cannot outvote their source', () => {
+test('P11: a copy that has passed on a later state stays one source with its own copy, and cannot outvote their source', () => {
   const { guard, sampler, receive, announce } = guarded({ leader: 3 });
-  for (const copy of [1, 2]) guard.witnesses.setSource(copy, 3);
+  for (const copy of [1, 2]) guard.digestSources.setSource(copy, 3);
   guard.onUnconfirmedSnapshot(2048);
   announce(1024, 'aa');
   receive(3, 2048, 'xx');
@@ -124,7 +124,7 @@ test('P11: a copy that has passed on a later state stays one witness with its ow
 
 test('P11: voters that are copies of one snapshot do not outvote a demoted replica, and need its confirmation', () => {
   const { guard, sampler, receive } = guarded({ voters: [1, 2], learners: [3] });
-  guard.witnesses.setSource(2, 1);
+  guard.digestSources.setSource(2, 1);
   receive(2, 1024, 'aa');
   receive(3, 1024, 'xx');
   expect(sampler.agreed).toBeNull();
@@ -132,10 +132,10 @@ test('P11: voters that are copies of one snapshot do not outvote a demoted repli
   expect(sampler.agreed).toEqual(own[1]);
 });
 
-describe('P11: a copy is a witness of its own only from its confirmation, because a wrong item may have been overwritten before it', () => {
+describe('P11: a copy is an independent source only from its confirmation, because a wrong item may have been overwritten before it', () => {
   test("so a peer's earlier digests do not outvote a correct replica", () => {
     const { guard, receive, outvoted } = guarded();
-    guard.witnesses.setSource(2, 3);
+    guard.digestSources.setSource(2, 3);
     for (const peer of [2, 3]) receive(peer, 1024, 'xx');
     for (const peer of [3, 2]) guard.addVote(peer, { zxid: 2048, digest: 'bb' });
     expect(guard.hasMajority({ zxid: 2048, digest: 'bb' })).toBe(true);
@@ -144,7 +144,7 @@ describe('P11: a copy is a witness of its own only from its confirmation, becaus
 
   test('so it stops reporting its earlier digests', () => {
     const { guard, announce } = guarded({ leader: 2 });
-    guard.witnesses.setSource(1, 3);
+    guard.digestSources.setSource(1, 3);
     announce(2048, 'bb');
     expect([guard.source, guard.digestAt(1024), guard.digestAt(2048)]).toEqual([0, undefined, 'bb']);
   });

@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { Context } from '../context';
 import { BlockDigests } from './block-digests';
-import { Witnesses } from './witnesses';
+import { DigestSources } from './digest-sources';
 import type { StateDigest } from '../snapshots/state-digest';
 
 /** Number of digests kept per peer. */
@@ -15,7 +15,7 @@ const REPORT_DISTANCE = 1024;
  * is the leader. Without a majority, a mismatch is only reported. `DigestSampler` chooses the zxids.
  */
 export class DigestGuard {
-  readonly witnesses = new Witnesses();
+  readonly digestSources = new DigestSources();
   /** The newest digest of this replica that a majority has confirmed. */
   matched: StateDigest | null = null;
   /** The number of reports that differed from this replica's digest. It grows with every heartbeat while a peer disagrees. */
@@ -44,7 +44,7 @@ export class DigestGuard {
 
   /** The replica whose unconfirmed state this replica has copied, or 0. */
   get source(): ReplicaId {
-    return this.witnesses.sourceOf(this.context.replica);
+    return this.digestSources.sourceOf(this.context.replica);
   }
 
   get newestBlockEnd(): number {
@@ -55,7 +55,7 @@ export class DigestGuard {
   onStateLoaded(): void {
     this.firstOwnZxid = this.context.tree.appliedZxid;
     this.differedZxid = -1;
-    this.witnesses.setSource(this.context.replica, this.context.snapshots.provenanceOf(this.firstOwnZxid).source);
+    this.digestSources.setSource(this.context.replica, this.context.snapshots.provenanceOf(this.firstOwnZxid).source);
     this.blocks = new BlockDigests();
     this.onBlockEnd();
   }
@@ -89,10 +89,10 @@ export class DigestGuard {
     this.votes.delete(peer);
   }
 
-  /** Records whose unconfirmed state a peer has copied, or 0. The digests that it reported as another witness no longer count. */
+  /** Records whose unconfirmed state a peer has copied, or 0. The digests that it reported as another source no longer count. */
   setPeerSource(peer: ReplicaId, source: ReplicaId): void {
-    if (source !== this.witnesses.sourceOf(peer)) this.forgetPeer(peer);
-    this.witnesses.setSource(peer, source);
+    if (source !== this.digestSources.sourceOf(peer)) this.forgetPeer(peer);
+    this.digestSources.setSource(peer, source);
   }
 
   /** Records a peer's digest, which replaces its earlier one at that zxid. Returns false if it was already known. */
@@ -128,7 +128,7 @@ export class DigestGuard {
     const agreeing = members.filter((member) =>
       member === this.context.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(member, vote),
     );
-    if (!this.witnesses.isMajority(agreeing, this.context.voters, members)) return false;
+    if (!this.digestSources.isMajority(agreeing, this.context.voters, members)) return false;
     for (const member of agreeing) this.clearSource(member, vote.zxid);
     return true;
   }
@@ -156,14 +156,14 @@ export class DigestGuard {
   }
 
   /**
-   * A confirmation makes a copy a witness of its own from that zxid on, unless it has passed on a later state under the name of its source.
+   * A confirmation makes a copy an independent source from that zxid on, unless it has passed on a later state under the name of its source.
    * Its earlier digests may include a wrong item that has been overwritten since.
    */
   private clearSource(replica: ReplicaId, confirmedZxid: number): void {
     if (replica !== this.context.replica) this.setPeerSource(replica, 0);
     else if (this.source !== 0 && confirmedZxid >= this.unconfirmedZxid) {
       this.firstOwnZxid = confirmedZxid;
-      this.witnesses.setSource(replica, 0);
+      this.digestSources.setSource(replica, 0);
     }
   }
 

@@ -20,7 +20,7 @@ function write(client: TestClient, path: string): void {
     ids.push(client.add(create(path, '', 'persistent', true)));
     if (n % 100 === 99) client.flush();
   }
-  for (const id of ids) expect(client.answerTo(id).code).toBe(0);
+  for (const id of ids) expect(client.responseTo(id).code).toBe(0);
 }
 
 /** Simulates memory corruption by changing a field of the replicated state. */
@@ -147,7 +147,7 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
     return wrong.fatal.length > 0;
   });
   expect(sent).toBe(true);
-  for (const id of ids) expect(writer.answerTo(id).code).toBe(0);
+  for (const id of ids) expect(writer.responseTo(id).code).toBe(0);
   testCluster.clock.run(500);
   expect(wrong.engine?.status()).toMatchObject({ role: 'follower', ready: false });
   // The connection's session was created in the log, but the connection is ended because another replica must serve the session.

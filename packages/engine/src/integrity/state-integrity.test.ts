@@ -277,7 +277,7 @@ describe("P11: a peer's digest no longer counts", () => {
   });
 });
 
-test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
+test('P11: the sender and the recipient of an unconfirmed snapshot count as one source, even after a restart', () => {
   // A bug in the leader would repeat the fault during the replay.
   jest.spyOn(StateAudit.prototype, 'begin').mockImplementation((request) => request.done('correct', 0));
   const three = new Three();
@@ -307,7 +307,7 @@ test('P11: a copy that has stored an unconfirmed snapshot keeps its source if an
   rewriteSamples(three, () => undefined);
   three.write(1);
   const earlier = { zxid: digestGuard.newestBlockEnd, digest: second.engine?.status().digest ?? '' };
-  digestGuard.witnesses.setSource(second.id, leader.id);
+  digestGuard.digestSources.setSource(second.id, leader.id);
   three.write(18 * EVERY, 0);
   cluster.clock.run(2_500);
   expect(linesWith(second, 'no majority has confirmed')).not.toEqual([]);

@@ -136,7 +136,7 @@ describe('the apply loop', () => {
   });
 
   test('decodes a block only once, so the number of ticks grows linearly with its entries', () => {
-    const turnsFor = (entries: number): number => {
+    const ticksFor = (entries: number): number => {
       const noop = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
       const builder = new EntryGroupBuilder();
       for (let n = 0; n < entries; n += 1) builder.add(noop, new Uint8Array(0), 0, 0);
@@ -151,8 +151,8 @@ describe('the apply loop', () => {
       expect(loop.appliedIndex).toBe(entries);
       return deferred.length + 1;
     };
-    expect(turnsFor(30)).toBeGreaterThan(1);
-    expect(turnsFor(300)).toBeLessThanOrEqual(10 * turnsFor(30));
+    expect(ticksFor(30)).toBeGreaterThan(1);
+    expect(ticksFor(300)).toBeLessThanOrEqual(10 * ticksFor(30));
   });
 
   test('an installed snapshot replaces a partly applied block', () => {

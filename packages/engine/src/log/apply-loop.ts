@@ -31,7 +31,7 @@ export interface ApplyObserver {
  * The apply loop yields to the event loop after this long. The time is checked between entries; the work of a single entry is bounded
  * elsewhere.
  */
-const TURN_BUDGET_MS = 4;
+const TICK_BUDGET_MS = 4;
 
 /**
  * Reading the clock is a noticeable part of a small write. If two readings were at most `QUICK_MS` apart, up to `UNTIMED_ENTRIES_MAX` small
@@ -70,7 +70,7 @@ export class ApplyLoop {
   private readonly holders = new Set<object>();
   /** True once this tick's time budget is used up. */
   private isSpent = false;
-  private turnStartMs = 0;
+  private tickStartMs = 0;
   /**
    * The read position in a partly applied block. It is kept between ticks because rereading the block from its start could use up every
    * tick's time budget.
@@ -180,7 +180,7 @@ export class ApplyLoop {
     this.running = true;
     this.isSpent = false;
     const startMs = this.clock.nowMs();
-    this.turnStartMs = startMs;
+    this.tickStartMs = startMs;
     let done = 0;
     try {
       for (const block of this.blocks) {
@@ -188,7 +188,7 @@ export class ApplyLoop {
         if (!this.applyBlock(block)) break;
         done += 1;
         this.unreportedEntries += entryCountOf(block);
-        if (this.isSpent || this.clock.nowMs() - startMs > TURN_BUDGET_MS) break;
+        if (this.isSpent || this.clock.nowMs() - startMs > TICK_BUDGET_MS) break;
       }
     } finally {
       this.running = false;
@@ -257,7 +257,7 @@ export class ApplyLoop {
     const { origin, entry } = reader;
     const stamp = reader.timeMs ?? NO_TIMESTAMP;
     const { history } = this.tree;
-    let timedMs = this.turnStartMs;
+    let timedMs = this.tickStartMs;
     let untimedLeft = 0;
     while (this.isEntryWaiting || reader.next()) {
       this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
@@ -277,7 +277,7 @@ export class ApplyLoop {
         continue;
       }
       const nowMs = this.clock.nowMs();
-      if (nowMs - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
+      if (nowMs - this.tickStartMs > TICK_BUDGET_MS) this.isSpent = true;
       untimedLeft = nowMs - timedMs <= QUICK_MS ? UNTIMED_ENTRIES_MAX : 0;
       timedMs = nowMs;
     }

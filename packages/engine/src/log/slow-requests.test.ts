@@ -23,7 +23,7 @@ test('reports a slow write with its path and a latency breakdown', () => {
   cluster.clock.run(2 * SLOW_MS);
   cluster.release();
   cluster.clock.run(SLOW_MS / 2);
-  expect(client.answerTo(id).code).toBe(0);
+  expect(client.responseTo(id).code).toBe(0);
   const [slow] = follower.slowRequests;
   expect(slow).toMatchObject({ operation: 'setData', path: '/a', sessionId: client.sessionId, suppressedCount: 0 });
   expect(slow?.parts.map(({ name }) => name)).toEqual(['waiting', 'leader', 'majority', 'apply']);
@@ -41,7 +41,7 @@ test('reports a read that waits for an earlier write, but not a fast read', () =
   cluster.clock.run(2 * SLOW_MS);
   cluster.release();
   cluster.clock.run(SLOW_MS / 2);
-  expect(client.answerTo(id).code).toBe(0);
+  expect(client.responseTo(id).code).toBe(0);
   const reads = follower.slowRequests.filter(({ operation }) => operation === 'getData');
   expect(reads).toMatchObject([{ path: '/a', parts: [{ name: 'queue' }], diskMs: null }]);
   client.do({ type: 'getData', path: '/a', watch: false });

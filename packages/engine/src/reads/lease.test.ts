@@ -1,4 +1,4 @@
-import { ErrorCode, answerToUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation, type Operation } from '@grove/wire';
+import { ErrorCode, toUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation, type Operation } from '@grove/wire';
 import type { UnaryCall, WatchCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
@@ -16,7 +16,7 @@ const get: Operation = { type: 'getData', path: '/a', watch: false };
 function read(testCluster: TestCluster, replica: number, options: Partial<UnaryCall> = {}): ReadResponse[] {
   const responses: ReadResponse[] = [];
   testCluster.replica(replica).engine?.call({ operation: encodeOperation(get), ...sessionless, ...options }, (bytes) => {
-    const response = answerToUnaryResponse('getData', bytes);
+    const response = toUnaryResponse('getData', bytes);
     if (response === null) throw new Error('the response could not be decoded');
     const result = response.code === 0 ? decodeResult('getData', response.response, 0, response.response.length) : null;
     const version = result !== null && 'stat' in result ? result.stat.version : -1;

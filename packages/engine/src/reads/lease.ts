@@ -33,7 +33,7 @@ export class Lease {
   /** The confirmed reports whose index is not applied yet, oldest first. */
   private unapplied: { readonly sentAtMs: number; readonly index: number }[] = [];
   /** The result of `allowsLocalReads` in this tick, or null if no session has read yet. */
-  private resultInTurn: boolean | null = null;
+  private resultInTick: boolean | null = null;
 
   constructor(private readonly context: Context) {}
 
@@ -66,14 +66,14 @@ export class Lease {
   }
 
   /** Like `allowsLocalReads`, but reads the clock only once per tick. */
-  allowsLocalReadsInTurn(): boolean {
-    if (this.resultInTurn !== null) return this.resultInTurn;
+  allowsLocalReadsInTick(): boolean {
+    if (this.resultInTick !== null) return this.resultInTick;
     this.context.requestFlush();
-    return (this.resultInTurn = this.allowsLocalReads());
+    return (this.resultInTick = this.allowsLocalReads());
   }
 
   endTick(): void {
-    this.resultInTurn = null;
+    this.resultInTick = null;
   }
 
   /** Returns true if no report has been confirmed for as long as a lease lasts. */

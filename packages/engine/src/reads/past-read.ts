@@ -4,7 +4,7 @@ import {
   ErrorCode,
   decodeMessage,
   decodeOperation,
-  encodeAnswer,
+  encodeResponse,
   encodeCursor,
   type MultiReadPartResult,
   type ReadAtRequest,
@@ -13,7 +13,7 @@ import type { PastZnodes } from '../ports';
 import { queryOf, resultFrom, scopesOf, type ReadResult, type Scope } from './past-results';
 
 /** The response to a read at an earlier zxid, and the one-shot watch that the read sets at that zxid. */
-export type PastAnswer = Pick<ReadOutcome, 'code' | 'answer' | 'watch'>;
+export type PastResponse = Pick<ReadOutcome, 'code' | 'answer' | 'watch'>;
 
 /** Returns true unless the history in memory shows that nothing in the scope has changed after `zxid`. */
 export function mayHaveChanged({ history }: Tree, zxid: number, { path, depth, isStructural = false }: Scope): boolean {
@@ -29,7 +29,7 @@ export function* readPast(
   caller: ReadCaller,
   operation: Uint8Array,
   zxid: number,
-): Generator<ReadAtRequest, PastAnswer | null, PastZnodes> {
+): Generator<ReadAtRequest, PastResponse | null, PastZnodes> {
   const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
   tree.read(operation, 0, operation.length, outcome, caller);
   // The copy outlives the tree's buffer.
@@ -37,7 +37,7 @@ export function* readPast(
   const { code = outcome.code, message = '', result: present = null } = decodeMessage('Answer', bytes) ?? {};
   const read = decodeOperation(operation);
   if (read === null || code === ErrorCode.BADARGUMENTS || code === ErrorCode.MARSHALLINGERROR)
-    return { code, answer: encodeAnswer({ zxid, code, message }), watch: null };
+    return { code, answer: encodeResponse({ zxid, code, message }), watch: null };
 
   const current = { code, result: code === 0 ? present : null };
   const isMulti = read.type === 'multiRead' && current.result?.type === 'multiRead';
@@ -63,7 +63,7 @@ export function* readPast(
     past.result?.type === 'getSubtree' && read.type === 'getSubtree' && (read.pageToken?.length ?? 0) === 0
       ? { ...past.result, cursor: encodeCursor(zxid, END_OF_ZXID) }
       : past.result;
-  const answer = encodeAnswer({ zxid, code: past.code, message: past === current ? message : '', result });
+  const answer = encodeResponse({ zxid, code: past.code, message: past === current ? message : '', result });
   if (answer.length > Math.max(bytes.length, LIST_BYTES_MAX) && result?.type !== 'getData') return null;
   const isMissing = read.type === 'exists' && past.code === ErrorCode.NONODE;
   const isWatched = 'watch' in read && read.watch && (past.code === 0 || isMissing);

@@ -3,14 +3,14 @@ import { ErrorCode, encodeOperation, type MultiPart, type Operation } from '@gro
 import { fakeContext } from '../testing/fake-context';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
-import { READ_WORK_PER_TURN, ReadBudget, readWork, type WaitingReader } from './read-budget';
+import { READ_WORK_PER_TICK, ReadBudget, readWork, type WaitingReader } from './read-budget';
 
 const TIMEOUT_MS = 40_000;
 const CHILDREN = 8_000;
 /** Virtual time taken by one slow read. */
 const SLOW_MS = 5;
 /** Number of slow reads that can start within one tick's budget. */
-const SLOW_PER_TURN = Math.ceil(READ_WORK_PER_TURN / readWork(CHILDREN, 0));
+const SLOW_PER_TICK = Math.ceil(READ_WORK_PER_TICK / readWork(CHILDREN, 0));
 
 let world: ReturnType<typeof withMany>;
 
@@ -70,15 +70,15 @@ test("spreads slow reads over several ticks in order, without delaying another s
     greedy.flush();
   });
   cluster.clock.until(() => greedy.answers.length > 0);
-  expect(greedy.answers.length).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
+  expect(greedy.answers.length).toBeLessThanOrEqual(2 * SLOW_PER_TICK);
   const quick = small.add({ type: 'getData', path: '/small', watch: false });
   small.flush();
-  small.answerTo(quick);
+  small.responseTo(quick);
   expect(greedy.answers.length).toBeLessThan(ids.length);
   cluster.clock.until(() => greedy.answers.length === ids.length);
   expect(greedy.answers.map(({ id }) => id)).toEqual(ids);
   expect(greedy.answers.every(({ code }) => code === 0)).toBe(true);
-  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
+  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TICK);
   cluster.assertHealthy();
 });
 
@@ -94,14 +94,14 @@ test('P2 slow reads do not see a later write of their session, even if it commit
   cluster.clock.after(0.1, () => {
     client.flush();
   });
-  client.answerTo(behind);
+  client.responseTo(behind);
   expect(client.answers.map(({ id }) => id)).toEqual(Array.from({ length: 43 }, (_, n) => n + 1));
   for (const { id, code, result } of client.answers) {
     expect(code).toBe(0);
     if (reads.includes(id)) expect(result).toMatchObject({ stat: { numChildren: CHILDREN } });
   }
   expect(client.answers.find(({ id }) => id === write)?.code).toBe(0);
-  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
+  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TICK);
   cluster.untilConverged();
   cluster.assertHealthy();
 });
@@ -115,7 +115,7 @@ test('rejects excess reads queued before a write of the same session, so that th
   const write = client.add(create('/greedy'));
   client.flush();
   expect(other.do(create('/other')).code).toBe(0);
-  expect(client.answerTo(write).code).toBe(0);
+  expect(client.responseTo(write).code).toBe(0);
   const codes = client.answers.map(({ code }) => code);
   expect(codes).toHaveLength(301);
   expect(new Set(codes)).toEqual(new Set([0, ErrorCode.THROTTLEDOP]));
@@ -146,7 +146,7 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
     other.flush();
     client.flush();
   });
-  client.answerTo(write);
+  client.responseTo(write);
   other.do({ type: 'sync', path: '/' });
   cluster.clock.run(10);
   const paths = client.events.map(({ path }) => path);
@@ -163,7 +163,7 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(client.received.indexOf('created /many/other')).toBeLessThan(client.received.indexOf(`answer ${write}`));
   // A watch set by one setWatches request must not fire before the next request finishes, or the next request would replay the same event.
   expect(client.received.indexOf('created /many/other')).toBeGreaterThan(client.received.indexOf(`answer ${setMore}`));
-  expect(maxEvents).toBeLessThanOrEqual(READ_WORK_PER_TURN);
+  expect(maxEvents).toBeLessThanOrEqual(READ_WORK_PER_TICK);
   cluster.untilConverged();
   cluster.assertHealthy();
 });
@@ -183,7 +183,7 @@ test('spreads slow unary reads over several ticks', () => {
   });
   cluster.clock.until(() => codes.length === 40);
   expect(codes.every((length) => length > 0)).toBe(true);
-  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
+  expect(peak.reads).toBeLessThanOrEqual(2 * SLOW_PER_TICK);
 });
 
 test('serves waiting readers round-robin and gives new readers their own budget', () => {
@@ -200,7 +200,7 @@ test('serves waiting readers round-robin and gives new readers their own budget'
             turn.wait(self);
             return;
           }
-          turn.spend(READ_WORK_PER_TURN / 2);
+          turn.spend(READ_WORK_PER_TICK / 2);
           done.push(name);
         }
       },
@@ -226,7 +226,7 @@ test('identities take turns, so many waiting readers of one identity do not dela
   for (const identity of ['a', 'a', 'a', 'b']) {
     const drain = (): void => {
       served.push(identity);
-      turn.spend(READ_WORK_PER_TURN);
+      turn.spend(READ_WORK_PER_TICK);
     };
     turn.wait({ identity, drain });
   }

@@ -2,7 +2,7 @@ import type { Context } from '../context';
 import { RoundRobinQueue } from '../round-robin-queue';
 
 /** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
-export const READ_WORK_PER_TURN = 4_000;
+export const READ_WORK_PER_TICK = 4_000;
 /**
  * One unit of the read budget is charged for this many znodes scanned (`ROWS_PER_UNIT`), or for this many response bytes
  * (`BYTES_PER_UNIT`).
@@ -21,7 +21,7 @@ export function readWork(rows: number, responseBytes: number): number {
  */
 const BLOCKING_WORK_PER_SECOND = 62_500;
 /** Per-tick limit for reads that block the apply loop. */
-export const BLOCKING_WORK_PER_TURN = READ_WORK_PER_TURN / 2;
+export const BLOCKING_WORK_PER_TICK = READ_WORK_PER_TICK / 2;
 
 /** Limits how long one session's reads may block the apply loop. */
 export class BlockingReadAllowance {
@@ -61,7 +61,7 @@ export class ReadBudget {
 
   /** True if this tick's budget is used up, so no further read may start. A read that has started may exceed the budget. */
   get isSpent(): boolean {
-    return this.work >= READ_WORK_PER_TURN;
+    return this.work >= READ_WORK_PER_TICK;
   }
 
   spend(work: number): void {

@@ -9,7 +9,7 @@ import {
   type GetSubtreeRequest,
   type GetSubtreeResponse,
   type MultiPart,
-  type UnaryAnswer,
+  type UnaryResponse,
   type WatchEvent,
 } from '@grove/wire';
 import { TestClient, create } from '../testing/test-client';
@@ -23,19 +23,19 @@ function started(): { cluster: TestCluster; writer: TestClient } {
 }
 
 /** Starts a unary getSubtree of /r and returns the array that receives its response. */
-function request(cluster: TestCluster, replica: number, more: Partial<GetSubtreeRequest>): (UnaryAnswer<'getSubtree'> | null)[] {
-  const answers: (UnaryAnswer<'getSubtree'> | null)[] = [];
+function request(cluster: TestCluster, replica: number, more: Partial<GetSubtreeRequest>): (UnaryResponse<'getSubtree'> | null)[] {
+  const responses: (UnaryResponse<'getSubtree'> | null)[] = [];
   const operation = encodeOperation({ type: 'getSubtree', path: '/r', ...more });
   const call = { operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0 };
-  cluster.replica(replica).engine?.call(call, (bytes) => answers.push(decodeUnaryAnswer('getSubtree', bytes)));
-  return answers;
+  cluster.replica(replica).engine?.call(call, (bytes) => responses.push(decodeUnaryAnswer('getSubtree', bytes)));
+  return responses;
 }
 
 function page(cluster: TestCluster, replica: number, more: Partial<GetSubtreeRequest>): GetSubtreeResponse {
-  const answers = request(cluster, replica, more);
-  cluster.clock.until(() => answers.length > 0);
-  const result = answers[0]?.result ?? null;
-  if (result === null) throw new Error(`getSubtree failed: ${answers[0]?.message ?? ''}`);
+  const responses = request(cluster, replica, more);
+  cluster.clock.until(() => responses.length > 0);
+  const result = responses[0]?.result ?? null;
+  if (result === null) throw new Error(`getSubtree failed: ${responses[0]?.message ?? ''}`);
   return result;
 }
 
@@ -111,12 +111,12 @@ test('a replica that is behind the previous page catches up before it serves the
   cluster.partition(leader, behind);
   for (const path of ['/r', '/r/a']) writer.do(create(path));
   const pageToken = page(cluster, leader, { pageSize: 1 }).nextPageToken ?? NO_BYTES;
-  const answers = request(cluster, behind, { pageToken });
+  const responses = request(cluster, behind, { pageToken });
   const id = reader.add({ type: 'getSubtree', path: '/r', pageToken });
   reader.flush();
-  expect(answers).toEqual([]);
+  expect(responses).toEqual([]);
   cluster.heal();
-  expect(reader.answerTo(id).result).toMatchObject({ nodes: [{ path: '/r/a' }] });
-  cluster.clock.until(() => answers.length > 0);
-  expect(answers).toMatchObject([{ result: { nodes: [{ path: '/r/a' }] } }]);
+  expect(reader.responseTo(id).result).toMatchObject({ nodes: [{ path: '/r/a' }] });
+  cluster.clock.until(() => responses.length > 0);
+  expect(responses).toMatchObject([{ result: { nodes: [{ path: '/r/a' }] } }]);
 });

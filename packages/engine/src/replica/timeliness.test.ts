@@ -1,4 +1,4 @@
-import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
+import { ErrorCode, toUnaryResponse, encodeOperation } from '@grove/wire';
 import { cluster } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster, type TestReplica } from '../testing/test-cluster';
@@ -40,7 +40,7 @@ function unaryRead(testCluster: TestCluster, replica: TestReplica, allowReadOnly
   const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, allowReadOnly };
   replica.engine?.call(
     { ...call, operation: encodeOperation(EXISTS) },
-    (answer) => (code = answerToUnaryResponse('exists', answer)?.code ?? null),
+    (response) => (code = toUnaryResponse('exists', response)?.code ?? null),
   );
   testCluster.clock.run(waitMs);
   return code;
@@ -98,7 +98,7 @@ describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (r
     at[role].stalledUntilMs = at.testCluster.clock.nowMs + 8_000;
     runWith(at.testCluster, 9_000, () => {
       const startMs = at.testCluster.clock.nowMs;
-      expect(writer.answerTo(write(writer, 20_000)).code).toBe(0);
+      expect(writer.responseTo(write(writer, 20_000)).code).toBe(0);
       expect(at.testCluster.clock.nowMs - startMs).toBeLessThan(20);
     });
     expect(terms(at.testCluster)).toEqual(termsBefore);
@@ -109,7 +109,7 @@ describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (r
     const at = cluster();
     const [holder, writer] = [holderAt(at.testCluster, at[role]), writerAt(at.testCluster, at.other)];
     at[role].syncMs = 3_600_000;
-    for (let count = 0; count < 17; count += 1) writer.answerTo(write(writer, 1_000_000));
+    for (let count = 0; count < 17; count += 1) writer.responseTo(write(writer, 1_000_000));
     runWith(at.testCluster, 3_000, () => write(writer));
     expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
     expect(holder.attach(at.other.id).do(EXISTS).code).toBe(0);
@@ -120,7 +120,7 @@ describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (r
     const { testCluster } = at;
     const writer = writerAt(testCluster, at[role]);
     at[role].syncMs = 3_600_000;
-    for (let count = 0; count < 200; count += 1) expect(writer.answerTo(write(writer, 50_000)).code).toBe(0);
+    for (let count = 0; count < 200; count += 1) expect(writer.responseTo(write(writer, 50_000)).code).toBe(0);
     for (const replica of testCluster.replicas) replica.crash();
     at[role].syncMs = 1;
     // Without one of the two intact copies, the other must win the election.
@@ -155,7 +155,7 @@ describe('a ZooKeeper client at a follower that is cut off', () => {
     client.flush();
     testCluster.clock.run(10_000);
     testCluster.heal();
-    expect(client.answerTo(id).code).toBe(0);
+    expect(client.responseTo(id).code).toBe(0);
   });
 
   test.each([
@@ -273,7 +273,7 @@ describe('P13 no read is over 2 s stale while a slow link delivers old appends',
     const writer = writerAt(testCluster, leader);
     testCluster.cutChannel(leader.id, follower.id, 'control');
     testCluster.throttle(leader.id, follower.id, 10_000 / appendEveryMs);
-    for (let queuedMs = 0; queuedMs < 6_000; queuedMs += appendEveryMs) writer.answerTo(write(writer, 10_000));
+    for (let queuedMs = 0; queuedMs < 6_000; queuedMs += appendEveryMs) writer.responseTo(write(writer, 10_000));
     expect(writer.do(create('/lock')).code).toBe(0);
     testCluster.clock.after(outageMs, () => testCluster.heal());
     testCluster.clock.run(2_000);
@@ -313,7 +313,7 @@ test('P13 a session does not read from a replica that was paused until it has ca
   const id = reader.add({ type: 'exists', path: '/new', watch: false });
   reader.flush();
   follower.resume();
-  expect(reader.answerTo(id)).toMatchObject({ code: 0, zxid });
+  expect(reader.responseTo(id)).toMatchObject({ code: 0, zxid });
 });
 
 test.each([
@@ -609,7 +609,7 @@ test('P13 if all links are slow, a follower keeps its clients although a small w
   runWith(testCluster, 3_000, () => write(local));
   expect(remote.ended).toBeNull();
   expect(remote.answers.at(-1)).toMatchObject({ id: smallId, code: 0 });
-  expect(remote.answerTo(largeId).code).toBe(0);
+  expect(remote.responseTo(largeId).code).toBe(0);
 });
 
 test('P13 a follower whose slow links hold up its writes sends its clients away', () => {

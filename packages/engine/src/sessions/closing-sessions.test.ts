@@ -33,8 +33,8 @@ test('P12 a closed session is refused at once, and is reported as expired only a
   const session = { sessionId: holder.sessionId, sessionSecret: holder.secret };
   expect(call(host, (engine, done) => engine.keepAlive(session, done))).toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
   const write = { ...session, linearizable: false, minZxid: 0, operation: encodeOperation(create('/late')) };
-  const answer = call<Uint8Array>(host, (engine, done) => engine.call(write, done)) ?? new Uint8Array(0);
-  expect(decodeUnaryAnswer('create', answer)?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  const response = call<Uint8Array>(host, (engine, done) => engine.call(write, done)) ?? new Uint8Array(0);
+  expect(decodeUnaryAnswer('create', response)?.code).toBe(ErrorCode.CONNECTIONLOSS);
 
   const startMs = cluster.clock.nowMs;
   while (holder.ended?.code === ErrorCode.CONNECTIONLOSS && cluster.clock.nowMs - startMs < 2 * TIMEOUT_MS) {

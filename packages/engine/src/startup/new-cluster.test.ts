@@ -1,6 +1,6 @@
 import { skipForAge } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import { TestClient, create, type TestAnswer } from '../testing/test-client';
+import { TestClient, create, type TestResponse } from '../testing/test-client';
 import { TestCluster, type TestReplica } from '../testing/test-cluster';
 import { beginRecoveredCluster, firstZxid, readDataDir, stateMarksOf, type RescuedDataDir, type StateMarks } from './new-cluster';
 
@@ -36,7 +36,7 @@ function recovered(cluster: TestCluster, from: TestReplica, other?: Partial<Stat
   return begun;
 }
 
-function numberOf({ result }: TestAnswer): number {
+function numberOf({ result }: TestResponse): number {
   return result?.type === 'create' ? Number(result.path.slice(-10)) : NaN;
 }
 

@@ -14,7 +14,7 @@ import {
 import type { Caller, SessionStream } from '../api';
 import type { TestCluster } from './test-cluster';
 
-export interface TestAnswer {
+export interface TestResponse {
   readonly id: number;
   readonly zxid: number;
   readonly code: number;
@@ -27,7 +27,7 @@ export interface TestAnswer {
 /** A session stream client that records everything it receives, in order. */
 export class TestClient {
   readonly received: string[] = [];
-  readonly answers: TestAnswer[] = [];
+  readonly answers: TestResponse[] = [];
   readonly events: { type: string; path: string; zxid: number }[] = [];
   /** The cursor and values of each event. */
   readonly details: EventDetails[] = [];
@@ -123,18 +123,18 @@ export class TestClient {
         this.lastZxid = Math.max(this.lastZxid, started.zxid);
         this.received.push('started');
       },
-      onAnswer: (bytes: Uint8Array, answer: AnswerView) => {
-        this.lastZxid = Math.max(this.lastZxid, answer.zxid);
+      onAnswer: (bytes: Uint8Array, response: AnswerView) => {
+        this.lastZxid = Math.max(this.lastZxid, response.zxid);
         this.answers.push({
-          id: answer.id,
-          zxid: answer.zxid,
-          code: answer.code,
-          message: answer.message,
-          cause: answer.cause,
-          retryAfterMs: answer.retryAfterMs,
-          result: resultOf(bytes, answer),
+          id: response.id,
+          zxid: response.zxid,
+          code: response.code,
+          message: response.message,
+          cause: response.cause,
+          retryAfterMs: response.retryAfterMs,
+          result: resultOf(bytes, response),
         });
-        this.received.push(`answer ${answer.id}`);
+        this.received.push(`answer ${response.id}`);
       },
       onEvent: ({ type, path, zxid, ...details }) => {
         this.events.push({ type, path, zxid });
@@ -183,21 +183,21 @@ export class TestClient {
     this.stream?.receive(this.builder.take());
   }
 
-  answerIfAlone(): void {
-    this.stream?.answerIfAlone?.();
+  respondIfAlone(): void {
+    this.stream?.respondIfAlone?.();
   }
 
   /** Sends one request and waits for its response. */
-  do(operation: Operation, options: { sequence?: number; linearizable?: boolean; minZxid?: number } = {}): TestAnswer {
+  do(operation: Operation, options: { sequence?: number; linearizable?: boolean; minZxid?: number } = {}): TestResponse {
     const id = this.add(operation, options);
     this.flush();
-    return this.answerTo(id);
+    return this.responseTo(id);
   }
 
-  answerTo(id: number): TestAnswer {
-    let found: TestAnswer | undefined;
+  responseTo(id: number): TestResponse {
+    let found: TestResponse | undefined;
     this.cluster.clock.until(() => {
-      found = this.answers.find((answer) => answer.id === id);
+      found = this.answers.find((response) => response.id === id);
       return found !== undefined || this.ended !== null;
     });
     if (found === undefined) throw new Error(`the stream ended: ${JSON.stringify(this.ended)}`);
@@ -211,7 +211,7 @@ export function create(path: string, data = '', kind: 'persistent' | 'ephemeral'
   return { type: 'create', path, data: bytes, kind, sequential };
 }
 
-function resultOf(frame: Uint8Array, answer: AnswerView): OperationResult | null {
-  const type = operationTypeOf(answer.resultField);
-  return answer.code !== ErrorCode.OK || type === undefined ? null : decodeResult(type, frame, answer.resultStart, answer.resultEnd);
+function resultOf(frame: Uint8Array, response: AnswerView): OperationResult | null {
+  const type = operationTypeOf(response.resultField);
+  return response.code !== ErrorCode.OK || type === undefined ? null : decodeResult(type, frame, response.resultStart, response.resultEnd);
 }

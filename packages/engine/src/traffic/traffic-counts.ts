@@ -22,7 +22,7 @@ export class TrafficCounts {
   }
 
   /** Counts the response to a write. */
-  countAnswer(): void {
+  countResponse(): void {
     this.answered += 1;
   }
 

@@ -28,8 +28,8 @@ afterEach(() => cluster.assertHealthy());
 function write(via: TestReplica, path: string, requestId = NO_BYTES, presence = { sinceMs: cluster.clock.nowMs, hasLeft: false }): Write {
   const sent: Write = { presence };
   const call = { sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0, requestId, caller: { identities: [], presence } };
-  via.engine?.call({ ...call, operation: encodeOperation(create(path)) }, (answer) => {
-    sent.code = decodeUnaryAnswer('create', answer)?.code;
+  via.engine?.call({ ...call, operation: encodeOperation(create(path)) }, (response) => {
+    sent.code = decodeUnaryAnswer('create', response)?.code;
   });
   return sent;
 }

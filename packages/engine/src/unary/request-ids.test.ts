@@ -1,4 +1,4 @@
-import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
+import { ErrorCode, toUnaryResponse, decodeUnaryResponse, encodeOperation, type Operation } from '@grove/wire';
 import type { UnaryCall } from '../api';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
@@ -21,7 +21,7 @@ function call(
   const options = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, requestId };
   testCluster.replica(replica).engine?.call({ ...options, ...more, operation: encodeOperation(operation) }, (bytes) => {
     const kind = operation.type === 'setData' ? 'setData' : 'create';
-    const response = answerToUnaryResponse(kind, bytes);
+    const response = toUnaryResponse(kind, bytes);
     const result = response?.code === 0 ? decodeUnaryResponse(kind, response.response)?.result : undefined;
     responses.push({
       code: response?.code ?? NaN,

@@ -1,5 +1,5 @@
 import type { ReadCaller, Tree } from '@grove/tree';
-import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
+import { ErrorCode, OperationField, toUnaryResponse, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { RequestMemory } from '../admission/request-memory';
 import type { UnaryCall } from '../api';
@@ -8,8 +8,8 @@ import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
 import { FairScheduler } from '../fairness/fair-scheduler';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
-import { READ_WORK_PER_TURN, ReadBudget } from '../reads/read-budget';
-import { emptyAnswer } from '../responses/empty-answer';
+import { READ_WORK_PER_TICK, ReadBudget } from '../reads/read-budget';
+import { emptyResponse } from '../responses/empty-response';
 import { SessionReports } from '../sessions/session-reports';
 import { fakeContext } from '../testing/fake-context';
 import { TrafficCounts } from '../traffic/traffic-counts';
@@ -85,7 +85,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
         ...options,
       },
       (bytes) => {
-        const response = answerToUnaryResponse('delete', bytes);
+        const response = toUnaryResponse('delete', bytes);
         responses.push({ code: response?.code ?? NaN, retryAfterMs: response?.retryAfterMs ?? NaN });
       },
     );
@@ -118,7 +118,7 @@ test('S45 resubmits a write with an unknown outcome if it has a request ID and i
   calls.pending.onApplied(submitted[2]?.requestId ?? 0, 60, {
     disposition: 'applied',
     code: 0,
-    answer: emptyAnswer(60, OperationField.delete),
+    answer: emptyResponse(60, OperationField.delete),
     repeated: false,
   });
   expect(answers).toHaveLength(2);
@@ -192,7 +192,7 @@ test('accepts every operation except the stream-only ones', () => {
     const codes: number[] = [];
     if (name === 'sync') continue;
     calls.call({ operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 }, (bytes) => {
-      codes.push(answerToUnaryResponse('delete', bytes)?.code ?? NaN);
+      codes.push(toUnaryResponse('delete', bytes)?.code ?? NaN);
     });
     expect([name, submitted.length + reads.length]).toEqual([name, streamOnly.has(name) ? 0 : 1]);
     if (streamOnly.has(name)) expect(codes).toEqual([ErrorCode.UNIMPLEMENTED]);
@@ -215,7 +215,7 @@ test('does not report an unknown session as expired if the replica cannot catch 
 test('P11 a queued read fails exactly once if the replica stops serving or the read times out', () => {
   const { calls, call, reads, answers, clock, readBudget } = setUp();
   const read: Operation = { type: 'getData', path: '/a', watch: false };
-  readBudget.spend(READ_WORK_PER_TURN);
+  readBudget.spend(READ_WORK_PER_TICK);
   call(read);
   expect(answers).toEqual([]);
   calls.failAll();

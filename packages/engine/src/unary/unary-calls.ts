@@ -2,15 +2,15 @@ import { zxidOfPreviousPage, type ReadCaller, type ReadOutcome } from '@grove/tr
 import { EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
 import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS, isWrite } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
-import type { AnswerBytes, MembershipCall, SessionCredentials, UnaryCall } from '../api';
+import type { ResponseBytes, MembershipCall, SessionCredentials, UnaryCall } from '../api';
 import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import { slotsOf, type IdentityShare } from '../fairness/identity-share';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { outdatedReadRefusal, outdatedRefusal } from '../reads/outdated-state';
 import { readWork } from '../reads/read-budget';
-import { emptyAnswer } from '../responses/empty-answer';
-import { explained, failedAnswer } from '../responses/failed-answer';
+import { emptyResponse } from '../responses/empty-response';
+import { explained, failedResponse } from '../responses/failed-response';
 import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret } from '../sessions/session-secret';
 import { DelayedCalls } from './delayed-calls';
@@ -59,7 +59,7 @@ export class UnaryCalls {
 
   constructor(private readonly context: Context) {}
 
-  call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
+  call(call: UnaryCall, done: (response: ResponseBytes) => void): void {
     const { requestMemory, admission } = this.context;
     const field = fieldOf(call.operation);
     const bytes = call.operation.length;
@@ -67,18 +67,18 @@ export class UnaryCalls {
     if (bytes < COUNTED_READ_BYTES_MIN || isWrite(field)) this.start(call, field, done);
     else if (requestMemory.admits(Infinity, bytes)) {
       requestMemory.bytes += bytes;
-      this.start(call, field, (answer) => {
+      this.start(call, field, (response) => {
         requestMemory.bytes -= bytes;
-        done(answer);
+        done(response);
       });
     } else {
-      done(failedAnswer(this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL, admission.retryAfterMs()));
+      done(failedResponse(this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL, admission.retryAfterMs()));
     }
   }
 
-  private start(call: UnaryCall, field: number, done: (answer: AnswerBytes) => void): void {
+  private start(call: UnaryCall, field: number, done: (response: ResponseBytes) => void): void {
     const fail: Fail = (code, message, retryAfterMs = 0) => {
-      done(failedAnswer(this.context.tree.appliedZxid, code, message, retryAfterMs));
+      done(failedResponse(this.context.tree.appliedZxid, code, message, retryAfterMs));
     };
     const { requestId = NO_BYTES } = call;
     if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES) {
@@ -162,7 +162,7 @@ export class UnaryCalls {
     arrival: Arrival | null,
     identities: readonly string[],
     share: IdentityShare,
-    done: (answer: AnswerBytes) => void,
+    done: (response: ResponseBytes) => void,
     fail: Fail,
   ): void {
     const { context } = this;
@@ -170,9 +170,9 @@ export class UnaryCalls {
     if (isWrite(field) && field !== OperationField.close && field !== OperationField.addAuth) {
       const slots = slotsOf(call.operation.length);
       share.addInFlight(slots);
-      const onAnswer = (answer: AnswerBytes): void => {
+      const onAnswer = (response: ResponseBytes): void => {
         share.removeInFlight(slots);
-        done(answer);
+        done(response);
       };
       const onFailure: Fail = (code, message, retryAfterMs) => {
         share.removeInFlight(slots);
@@ -213,7 +213,7 @@ export class UnaryCalls {
       this.whenFresh({ ...call, linearizable: true }, fail, () => {
         const outdated = outdatedRefusal(context.tree);
         if (outdated !== null) fail(outdated.code, outdated.message);
-        else done(emptyAnswer(context.tree.appliedZxid, OperationField.sync));
+        else done(emptyResponse(context.tree.appliedZxid, OperationField.sync));
       });
       return;
     }
@@ -225,7 +225,7 @@ export class UnaryCalls {
     field: number,
     arrival: Arrival | null,
     identities: readonly string[],
-    done: (answer: AnswerBytes) => void,
+    done: (response: ResponseBytes) => void,
     fail: Fail,
     isCaughtUp = false,
   ): void {
@@ -257,7 +257,7 @@ export class UnaryCalls {
       presence: call.caller?.presence,
     };
     const applied: Applied = (_zxid, outcome) => {
-      context.traffic.countAnswer();
+      context.traffic.countResponse();
       // A closing session that had no ephemeral znode ends at once, so its client must not rely on one that it has created since.
       if (isClosing(context.tree, call.sessionId)) fail(ErrorCode.OUTCOMEUNKNOWN, SESSION_CLOSING);
       else done(pooledCopy(explained(outcome, field)));

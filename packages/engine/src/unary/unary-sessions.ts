@@ -4,7 +4,7 @@ import type { Caller, Credential, SessionCredentials, SessionResult } from '../a
 import { passwordLogin } from '../authentication/authenticator';
 import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
-import { messageOf } from '../responses/empty-answer';
+import { messageOf } from '../responses/empty-response';
 import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { hashSessionSecret, newSessionSecret } from '../sessions/session-secret';
 import { failureOf, type Fail } from './pending-calls';

@@ -266,7 +266,7 @@ describe('persistent watches behind the in-memory history', () => {
     expect([isFull(), client.answers]).toEqual([true, []]);
     isFull = (): boolean => false;
     stream.drained?.();
-    expect(client.answerTo(1).code).toBe(0);
+    expect(client.responseTo(1).code).toBe(0);
     expect([pathsOf(client), setup.reads]).toEqual([setup.paths, 1]);
   });
 
@@ -317,7 +317,7 @@ describe('persistent watches behind the in-memory history', () => {
   test('of a ZooKeeper client are restored without reading the disk', () => {
     const setup = new Setup();
     const client = setup.session(setup.setWatches({ persistentRecursivePaths: ['/w'], asZooKeeper: true }));
-    expect([client.answerTo(1).code, setup.activeReads]).toEqual([0, 0]);
+    expect([client.responseTo(1).code, setup.activeReads]).toEqual([0, 0]);
   });
 });
 
@@ -352,7 +352,7 @@ describe('a watch whose changes are in memory without their values', () => {
     const watch = { type: 'addWatch', path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
     const client = setup.session(setup.setWatches({ persistentWatches: [{ watch }] }));
     setup.settle();
-    expect([client.answerTo(1).code, pathsOf(client)]).toEqual([0, setup.paths]);
+    expect([client.responseTo(1).code, pathsOf(client)]).toEqual([0, setup.paths]);
     expect(client.details.filter(({ dataAbsent }) => dataAbsent === true)).toHaveLength(absent);
   });
 

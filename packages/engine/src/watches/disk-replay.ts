@@ -1,6 +1,6 @@
 import type { HistoryView, ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode } from '@grove/wire';
-import { QueryRights } from '../authentication/query-rights';
+import { QueryPermissions } from '../authentication/query-permissions';
 import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import type { ChangePosition, MissedEventsEnd, MissedEventsPort, MissedEventsRead, MissedWatch } from '../ports';
@@ -76,15 +76,15 @@ export class DiskReplay {
   start(): void {
     this.cancel();
     const { client } = this;
-    let rights: QueryRights | null = null;
+    let permissions: QueryPermissions | null = null;
     this.read = this.port.read({
       identity: identityName(withSessionIdentities(this.context.tree, client.reader)),
       begin: () => {
-        rights = new QueryRights(this.context.tree, client.reader);
-        return { watches: client.onRead(), after: this.position, view: rights.view };
+        permissions = new QueryPermissions(this.context.tree, client.reader);
+        return { watches: client.onRead(), after: this.position, view: permissions.view };
       },
       onPage: ({ events, position }) => {
-        if (rights?.isCurrent(this.context.tree) !== true) {
+        if (permissions?.isCurrent(this.context.tree) !== true) {
           this.start();
           return;
         }
@@ -94,7 +94,7 @@ export class DiskReplay {
         client.onEvents(events);
       },
       onEnd: (end) => {
-        this.onEnd(end, rights?.view.nowZxid ?? 0);
+        this.onEnd(end, permissions?.view.nowZxid ?? 0);
       },
     });
   }

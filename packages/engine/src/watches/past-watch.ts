@@ -11,7 +11,7 @@ import type { WatchToSet } from './watch-requests';
 const MISSED_BYTES_MAX = 1024 * 1024;
 
 export interface MissedSince {
-  /** The encoded `missed_events` field of an Answer. */
+  /** The encoded `missed_events` field of a response. */
   readonly events: Uint8Array;
   /** False for a one-shot watch that has fired. */
   readonly isActive: boolean;

@@ -51,7 +51,7 @@ function watchMany(client: TestClient, count: number, operation: (n: number) => 
     const id = client.add(operation(n));
     if (n % 1_000 !== 999 && n !== count - 1) continue;
     client.flush();
-    client.answerTo(id);
+    client.responseTo(id);
     refused += client.answers.splice(0).filter(({ code }) => code === ErrorCode.THROTTLEDOP).length;
     client.received.length = 0;
   }

@@ -12,7 +12,7 @@ import { detached, faultOf, requiredZxidOf } from './watch-call';
 import { WatchStream } from './watch-stream';
 
 /** Work is counted in history records examined. These are the limits of each queue in one tick, and the cost of serving a stream. */
-const WORK_PER_TURN = { queue: 20_000, timers: 4_000 };
+const WORK_PER_TICK = { queue: 20_000, timers: 4_000 };
 const VISIT_WORK = 20;
 /** A stream that is served may do this much work, even if that exceeds the limit of the tick. */
 const STREAM_WORK_MIN = 500;
@@ -106,21 +106,21 @@ export class WatchStreams {
     for (const queue of [this.live, this.behind]) {
       this.work = 0;
       for (const stream of queue) {
-        if (this.work >= WORK_PER_TURN.queue) break;
+        if (this.work >= WORK_PER_TICK.queue) break;
         queue.delete(stream);
-        this.serve(stream, queue === this.live && stream.matches === null ? 0 : WORK_PER_TURN.queue - this.work, nowMs);
+        this.serve(stream, queue === this.live && stream.matches === null ? 0 : WORK_PER_TICK.queue - this.work, nowMs);
       }
     }
     this.work = 0;
-    for (let due = this.timers.due(nowMs); due !== undefined && this.work < WORK_PER_TURN.timers; due = this.timers.due(nowMs)) {
+    for (let due = this.timers.due(nowMs); due !== undefined && this.work < WORK_PER_TICK.timers; due = this.timers.due(nowMs)) {
       for (const stream of due) {
         this.timers.clear(stream);
         this.serve(stream, 0, nowMs);
-        if (this.work >= WORK_PER_TURN.timers) break;
+        if (this.work >= WORK_PER_TICK.timers) break;
       }
     }
     if (this.records.size > 0) this.records.clear();
-    if (this.live.size + this.behind.size > 0 || this.work >= WORK_PER_TURN.timers) this.context.requestFlush();
+    if (this.live.size + this.behind.size > 0 || this.work >= WORK_PER_TICK.timers) this.context.requestFlush();
   }
 
   private serve(stream: WatchStream, workMax: number, nowMs: number): void {

@@ -9,8 +9,8 @@ import {
   type WatchEvent,
 } from '@grove/wire';
 import type { WatchCall } from '../api';
-import { CHANGES_PER_TURN, EVENTS_PER_TURN } from '../delivery/event-dispatch';
-import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
+import { CHANGES_PER_TICK, EVENTS_PER_TICK } from '../delivery/event-dispatch';
+import { FRAMES_PER_TICK } from '../delivery/outgoing-frames';
 import { TestClient } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 
@@ -57,7 +57,7 @@ function openWatch(
   return seen;
 }
 
-const EPHEMERALS = 2 * CHANGES_PER_TURN + 500;
+const EPHEMERALS = 2 * CHANGES_PER_TICK + 500;
 
 /**
  * Creates a session with so many ephemeral znodes that delivering their deletion events takes three ticks, and a second session that
@@ -101,7 +101,7 @@ describe('an entry with very many changes', () => {
     owner.add({ type: 'close' });
     owner.flush();
     testCluster.clock.until(() => watcher.events.length > 0);
-    expect(watcher.events.length).toBeLessThanOrEqual(CHANGES_PER_TURN);
+    expect(watcher.events.length).toBeLessThanOrEqual(CHANGES_PER_TICK);
     const zxid = watcher.events[0]?.zxid ?? 0;
     watcher.ping();
     const read = watcher.add({ type: 'getChildren', path: '/e', watch: false });
@@ -109,7 +109,7 @@ describe('an entry with very many changes', () => {
     watcher.flush();
     testCluster.clock.until(() => watcher.pongZxid > 0);
     expect(watcher.pongZxid).toBe(zxid - 1);
-    watcher.answerTo(read);
+    watcher.responseTo(read);
     expect(watcher.received.slice(0, watcher.received.indexOf(`answer ${read}`)).filter((line) => line.startsWith('deleted'))).toHaveLength(
       EPHEMERALS,
     );
@@ -117,7 +117,7 @@ describe('an entry with very many changes', () => {
     expect(watcher.details.every(({ cursor }) => cursor !== undefined)).toBe(true);
     expect(watcher.bookmarks).toEqual([zxid]);
     expect(watcher.answers.find(({ id }) => id === read)?.result).toMatchObject({ children: [] });
-    expect(watcher.answerTo(sync).code).toBe(0);
+    expect(watcher.responseTo(sync).code).toBe(0);
     testCluster.untilConverged();
     testCluster.assertHealthy();
   });
@@ -408,13 +408,13 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
   expect(cursor).toBeDefined();
   if (cursor === undefined) return;
   first.do(again(zxid - 1, { persistentRecursivePaths: ['/w'], cursor }));
-  last.answerTo(read);
+  last.responseTo(read);
   expect(last.received.slice(-5)).toEqual([...CHILDREN.map((path) => `created ${path}`), `answer ${read}`]);
   expect(last.bookmarks).toEqual([zxid]);
   testCluster.clock.until(() => watchers.every(({ events }) => events.length >= CHILDREN.length));
   for (const { events } of watchers) expect(events.map(({ path }) => path)).toEqual(CHILDREN);
-  expect(peak.events).toBeLessThanOrEqual(EVENTS_PER_TURN);
-  expect(peak.frames).toBeLessThanOrEqual(FRAMES_PER_TURN);
+  expect(peak.events).toBeLessThanOrEqual(EVENTS_PER_TICK);
+  expect(peak.frames).toBeLessThanOrEqual(FRAMES_PER_TICK);
   testCluster.assertHealthy();
 });
 

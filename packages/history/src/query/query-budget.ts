@@ -10,7 +10,7 @@ export const PAUSE_INTERVAL = 2048;
 /** Limits the memory that a query holds, and the time for which it blocks the event loop. */
 export class QueryBudget {
   usedBytes = 0;
-  private turnStartMs = performance.now();
+  private tickStartMs = performance.now();
 
   constructor(readonly maxBytes: number) {}
 
@@ -29,9 +29,9 @@ export class QueryBudget {
   }
 
   async pause(): Promise<void> {
-    if (performance.now() - this.turnStartMs < TURN_MS) return;
+    if (performance.now() - this.tickStartMs < TURN_MS) return;
     await setImmediate();
-    this.turnStartMs = performance.now();
+    this.tickStartMs = performance.now();
   }
 }
 

@@ -1,7 +1,7 @@
 import type { ServerFiles } from '../server-files';
 import { FakeEnsemble, type FakeEnsembleOptions } from '../testing/fake-ensemble';
 import { FakeServer } from '../testing/fake-server';
-import { expectState, refusalOf } from '../testing/mirror.testkit';
+import { expectState, refusalOf } from '../testing/copy.testkit';
 import { ZooKeeperState, type LoadOptions } from '../zookeeper-state';
 import { membershipInConfig, membershipOf } from './membership';
 

@@ -1,5 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart, type MultiPart, type RecipeRequest, type UnaryAnswer } from '@grove/wire';
+import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart, type MultiPart, type RecipeRequest, type UnaryResponse } from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';
@@ -53,7 +53,7 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
   const isSameEntry = { type: 'check', path: entry, version: null, expectedCzxid: Number(czxid) } as const;
   const sessionId = worker.peek()?.ownerSessionId;
   let failed: Failure['operation'];
-  function write(...paths: string[]): Task<UnaryAnswer<'multi'>> {
+  function write(...paths: string[]): Task<UnaryResponse<'multi'>> {
     const operation = encodeMultiAfter(parts, [...claimed, isSameEntry, ...paths.map(deletion)]);
     const onAnswer = (bytes: Uint8Array): void => void (failed = failedPart(parts, bytes));
     return worker.call({ type: 'multi', parts: [] }, 'any', {
@@ -62,14 +62,14 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
       onAnswer,
     });
   }
-  let answer = yield* write(entry, record);
-  if (answer.code === ErrorCode.NONODE && worker.peek(record) === null) answer = yield* write(entry);
-  if (answer.code === ErrorCode.OK) {
+  let response = yield* write(entry, record);
+  if (response.code === ErrorCode.NONODE && worker.peek(record) === null) response = yield* write(entry);
+  if (response.code === ErrorCode.OK) {
     if (sessionId !== undefined) worker.closeSession(sessionId);
-    return { zxid: answer.zxid };
+    return { zxid: response.zxid };
   }
   const isHeld = claimed.every((each) => worker.peek(each.path)?.mzxid === token) && worker.peek(entry)?.czxid === Number(czxid);
-  if (isHeld || !CONFLICT_CODES.includes(answer.code)) fail({ ...answer, operation: failed });
+  if (isHeld || !CONFLICT_CODES.includes(response.code)) fail({ ...response, operation: failed });
   return fail({ code: ErrorCode.LOCKEXPIRED, message: `the item ${name} is no longer held with this ID and token` });
 }
 

@@ -26,10 +26,10 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
       const [sentMs, attempt] = [clock.nowMs, send()];
       do yield* sleep(5);
       while (attempt?.answer === null && clock.nowMs < sentMs + 1_500);
-      const answer = random.chance(0.1) ? null : attempt?.answer;
-      if (answer?.ok === true) return { ...(answer.value as Encodable<RecipeResponse<Method>> & object), sentMs };
-      if (answer?.ok === false && FINAL_CODES.includes(answer.code)) {
-        expect(`${method}: ${answer.message}`).toMatch(/^CompleteItem: .* no longer held/);
+      const response = random.chance(0.1) ? null : attempt?.answer;
+      if (response?.ok === true) return { ...(response.value as Encodable<RecipeResponse<Method>> & object), sentMs };
+      if (response?.ok === false && FINAL_CODES.includes(response.code)) {
+        expect(`${method}: ${response.message}`).toMatch(/^CompleteItem: .* no longer held/);
         return null;
       }
     }

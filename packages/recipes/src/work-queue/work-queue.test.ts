@@ -40,7 +40,7 @@ test('items are taken by priority and then by age, and nothing is left behind', 
 
 test('a put that is repeated on every replica adds one item', () => {
   const request = { path, id: world.newId(), data: encodeUtf8('a') };
-  for (const call of [1, 2, 3].map((id) => world.start(id, 'PutItem', request))) expect(world.answerOf(call).ok).toBe(true);
+  for (const call of [1, 2, 3].map((id) => world.start(id, 'PutItem', request))) expect(world.responseOf(call).ok).toBe(true);
   for (const id of [1, 2, 3]) world.call(id, 'PutItem', request);
   expect(world.children(`${path}/entries`)).toEqual(['entry-100-0000000000']);
 });
@@ -48,9 +48,9 @@ test('a put that is repeated on every replica adds one item', () => {
 test('a take that is repeated on every replica claims one item', () => {
   for (const text of ['a', 'b', 'c']) world.put(text);
   const request = { path, id: world.newId() };
-  const answers = [1, 2, 3].map((id) => world.start(id, 'TakeItem', request)).map((call) => world.answerOf(call));
-  for (const answer of answers)
-    expect(answer).toMatchObject({ value: { state: 'held', znode: `${path}/taken/entry-100-0000000000`, attempt: 1 } });
+  const responses = [1, 2, 3].map((id) => world.start(id, 'TakeItem', request)).map((call) => world.responseOf(call));
+  for (const response of responses)
+    expect(response).toMatchObject({ value: { state: 'held', znode: `${path}/taken/entry-100-0000000000`, attempt: 1 } });
   expect(world.children(`${path}/taken`)).toHaveLength(1);
 });
 
@@ -121,8 +121,8 @@ test("a completion applies the caller's parts once, and can be tried again after
   world.put('a');
   const item = world.take();
   const failing = [encodePart(creation('/results/', true)), encodePart({ type: 'check', path: '/missing', version: null })];
-  const answer = world.answerOf(world.start(1, 'CompleteItem', { ...item, parts: failing }));
-  expect(answer).toMatchObject({ code: ErrorCode.NONODE, operation: { path: '/missing', multi: { part: 1 } } });
+  const response = world.responseOf(world.start(1, 'CompleteItem', { ...item, parts: failing }));
+  expect(response).toMatchObject({ code: ErrorCode.NONODE, operation: { path: '/missing', multi: { part: 1 } } });
   for (const replica of [1, 2, 3]) world.call(replica, 'CompleteItem', { ...item, parts: [encodePart(creation('/results/', true))] });
   expect(world.children('/results')).toHaveLength(1);
   expect(world.children(`${path}/entries`)).toEqual([]);

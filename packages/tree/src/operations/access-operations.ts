@@ -8,14 +8,14 @@ import type { ZnodeStore } from '../state/znode-store';
 import type { AccessChanges } from './access-changes';
 import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 import type { CommandExecutor } from './command-executor';
 
 const VERSION_ANY = -1;
-const TAG_RIGHTS = 0x08;
+const TAG_PERMISSIONS = 0x08;
 const TAG_FIRST = 0x0a;
 const TAG_SECOND = 0x12;
-const TAG_NO_RIGHTS = 0x18;
+const TAG_NO_PERMISSIONS = 0x18;
 /** Placeholder that is shown instead of the password hash of a `digest` identity. */
 const MASK = 'x';
 
@@ -29,7 +29,7 @@ export class AccessOperations {
     private readonly store: ZnodeStore,
     private readonly access: AccessCheck,
     private readonly commands: CommandExecutor,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
     private readonly changes: AccessChanges,
   ) {
     this.request = new AclRequest(store.acls, access, commands);
@@ -131,13 +131,13 @@ export class AccessOperations {
     out.byte(TAG_FIRST);
     // Write the length of the Acl message, which covers `rights`, the identity and, if no permission is granted, the `no_rights` flag.
     out.varint(3 + varintBytes(part.length) + part.length + (permissions === 0 ? 2 : 0));
-    out.byte(TAG_RIGHTS);
+    out.byte(TAG_PERMISSIONS);
     out.byte(permissions);
     out.byte(TAG_SECOND);
     out.varint(part.length);
     out.raw(part.bytes, part.length);
     if (permissions === 0) {
-      out.byte(TAG_NO_RIGHTS);
+      out.byte(TAG_NO_PERMISSIONS);
       out.byte(1);
     }
   }

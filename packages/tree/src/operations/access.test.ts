@@ -90,7 +90,7 @@ describe('permissions', () => {
 
   it.each([
     [0, ErrorCode.INVALIDACL],
-    [Feature.emptyRights, ErrorCode.OK],
+    [Feature.emptyPermissions, ErrorCode.OK],
   ])('an ACL entry without permissions grants nothing and may be the only entry of an ACL: feature level %i', (level, code) => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(level);

@@ -79,7 +79,7 @@ export class AclRequest {
   private entry(bytes: Uint8Array): boolean {
     const reader = new ByteReader(bytes);
     const { rights: permissions, noRights: noPermissions, identityStart, identityEnd } = this.acl.read(reader);
-    const permissionsMin = noPermissions && this.state.featureLevel >= Feature.emptyRights ? 0 : 1;
+    const permissionsMin = noPermissions && this.state.featureLevel >= Feature.emptyPermissions ? 0 : 1;
     if (reader.failed || permissions < permissionsMin || permissions > ALL_PERMISSIONS) {
       return this.refuse('ACL permissions must be a sum of 1 (read), 2 (write), 4 (create), 8 (delete) and 16 (admin)');
     }

@@ -3,7 +3,7 @@ import type { Session } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import { UndoLog } from '../state/undo-log';
 import { MULTI_READ_BYTES_MAX } from '../tree-limits';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 import type { CommandExecutor } from './command-executor';
 import { MultiResults } from './multi-results';
 import { isRead } from './operation';
@@ -17,7 +17,7 @@ export class MultiExecutor {
   constructor(
     private readonly state: TreeState,
     private readonly commands: CommandExecutor,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
     private readonly audit: OperationAudit,
   ) {
     this.undo = new UndoLog(state.store);
@@ -53,7 +53,7 @@ export class MultiExecutor {
       }
       code = commands.execute(buffer, part, session);
       if (code === ErrorCode.OK && isRead(part.field)) {
-        if (state.sessions.storedAnswers.bytes > storedBytesMax) {
+        if (state.sessions.storedResponses.bytes > storedBytesMax) {
           code = ErrorCode.THROTTLEDOP;
         } else if (!results.read(part, commands.row, encoder, MULTI_READ_BYTES_MAX)) {
           code = ErrorCode.DATATOOLARGE;

@@ -1,7 +1,7 @@
 import { ErrorCode, OperationField, type OperationView } from '@grove/wire';
 import { copyBytes } from '../memory/byte-arena';
 import { varintBytes, writeInt32, writeVarint } from '../memory/varint';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 
 const INITIAL_BYTES = 16 * 1024;
 /** Maps each operation type to the field number of its result in MultiPartResult. */
@@ -45,7 +45,7 @@ export class MultiResults {
    * Adds the result of a successful write or check. `row` is the created or changed znode, and `deleted` is the number of znodes removed.
    * Overwrites the encoder's buffer.
    */
-  succeeded(part: OperationView, row: number, deleted: number, encoder: AnswerEncoder): void {
+  succeeded(part: OperationView, row: number, deleted: number, encoder: ResponseEncoder): void {
     const field = MULTI_RESULT_FIELDS.get(part.field) ?? 0;
     encoder.length = 0;
     if (part.field === OperationField.create) {
@@ -59,12 +59,12 @@ export class MultiResults {
   }
 
   /** Adds the result of a read in a multi. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
-  read(part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  read(part: OperationView, row: number, encoder: ResponseEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
   /** Adds the result of a read in a multiRead. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
-  multiRead(part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  multiRead(part: OperationView, row: number, encoder: ResponseEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_READ_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
@@ -92,7 +92,7 @@ export class MultiResults {
     }
   }
 
-  private putRead(field: number, part: OperationView, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
+  private putRead(field: number, part: OperationView, row: number, encoder: ResponseEncoder, maxBytes: number): boolean {
     const left = maxBytes - this.readBytes;
     encoder.length = 0;
     if (part.field === OperationField.getChildren) {
@@ -115,7 +115,7 @@ export class MultiResults {
     return true;
   }
 
-  private take(encoder: AnswerEncoder): void {
+  private take(encoder: ResponseEncoder): void {
     this.ensure(encoder.length + 8);
     this.bytes[this.length++] = TAG_RESULTS;
     this.length = writeVarint(this.bytes, this.length, encoder.length);

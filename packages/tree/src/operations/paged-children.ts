@@ -5,7 +5,7 @@ import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 
 /**
  * Lists children in pages, optionally with their data and Stat.
@@ -48,7 +48,7 @@ export class PagedChildren {
   ) {}
 
   /** Encodes the response into `bytes`[0, `length`). Returns an error, or null on success. */
-  encode(buffer: Uint8Array, operation: OperationView, parent: number, encoder: AnswerEncoder): PageError {
+  encode(buffer: Uint8Array, operation: OperationView, parent: number, encoder: ResponseEncoder): PageError {
     const { out, store } = this;
     const { columns } = store;
     const resumed = operation.pageTokenEnd > operation.pageTokenStart;
@@ -125,7 +125,7 @@ export class PagedChildren {
     return true;
   }
 
-  private putChild(operation: OperationView, parent: number, child: number, encoder: AnswerEncoder): void {
+  private putChild(operation: OperationView, parent: number, child: number, encoder: ResponseEncoder): void {
     const { out } = this;
     const { columns, arena } = this.store;
     const parentLength = columns.get(parent, Field.pathLength);

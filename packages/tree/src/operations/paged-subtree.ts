@@ -7,7 +7,7 @@ import { FILTER_STEPS_MAX } from '../policy/rule-check';
 import type { TreeState } from '../state/tree-state';
 import { PAGE_BYTES_MAX, PAGE_CHILDREN_MAX, PAGE_SEARCH_STEPS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 import type { CommandExecutor } from './command-executor';
 import { readSubtreeToken, writeSubtreeToken } from './subtree-token';
 import { SubtreeWalk } from './subtree-walk';
@@ -36,7 +36,7 @@ export class PagedSubtree {
     private readonly state: TreeState,
     private readonly access: AccessCheck,
     private readonly commands: CommandExecutor,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
   ) {}
 
   /** Writes a GetSubtreeResponse to the encoder and returns OK, or returns an error code. */

@@ -18,7 +18,7 @@ import { LAST_RESERVED_ROW, QUOTA_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 import type { CommandExecutor } from './command-executor';
 
 const TAG_QUOTAS = 0x0a;
@@ -44,7 +44,7 @@ export class QuotaOperations {
     private readonly quotas: QuotaTable,
     private readonly access: AccessCheck,
     private readonly commands: CommandExecutor,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
   ) {}
 
   /**

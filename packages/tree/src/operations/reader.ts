@@ -6,7 +6,7 @@ import { LIST_BYTES_MAX } from '../tree-limits';
 import type { ReadCaller, ReadOutcome } from '../types';
 import { Permission, type AccessCheck } from './access-check';
 import type { AccessOperations } from './access-operations';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 import { rightToRead, type CommandExecutor } from './command-executor';
 import { CODE_PART_BYTES, MultiResults } from './multi-results';
 import type { OperationAudit } from './operation-audit';
@@ -36,7 +36,7 @@ export class Reader {
     private readonly state: TreeState,
     private readonly decoder: OperationReader,
     private readonly commands: CommandExecutor,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
     private readonly access: AccessCheck,
     private readonly accessOperations: AccessOperations,
     private readonly quotaOperations: QuotaOperations,

@@ -105,12 +105,12 @@ describe('P12 a subtree deletion', () => {
 
   it("succeeds for the lock's owner, if it breaks locks, and below the feature level; so does a deletion by name", () => {
     const [own, broken, old, named] = [withLock(LOCK), withLock(LOCK), withLock(LOCK, Feature.protectedLocks - 1), withLock(LOCK)];
-    const answers = [
+    const responses = [
       own.driver.write(deleteTree('/app'), own.owner),
       broken.driver.write(deleteTree('/app', true)),
       old.driver.write(deleteTree('/app')),
       named.driver.write({ type: 'delete', path: named.node, version: null }),
     ];
-    expect(answers.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
+    expect(responses.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
   });
 });

@@ -94,16 +94,16 @@ describe('exactly-once writes', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     for (let sequence = 1; sequence <= 50; sequence += 1) driver.create(`/n${sequence}`, {}, { sessionId, generation: 1, sequence });
-    const bytes = driver.tree.session(sessionId)?.storedAnswerBytes ?? 0;
+    const bytes = driver.tree.session(sessionId)?.storedResponseBytes ?? 0;
     driver.create('/last', {}, { sessionId, generation: 1, sequence: 51, acknowledgedSequence: 49 });
-    expect(driver.tree.session(sessionId)).toMatchObject({ storedAnswerCount: 2 });
-    expect(driver.tree.session(sessionId)?.storedAnswerBytes).toBeLessThan(bytes / 10);
+    expect(driver.tree.session(sessionId)).toMatchObject({ storedResponseCount: 2 });
+    expect(driver.tree.session(sessionId)?.storedResponseBytes).toBeLessThan(bytes / 10);
     expect(driver.create('/n49', {}, { sessionId, generation: 1, sequence: 49 })).toMatchObject({ repeated: true, answer: null });
     expect(driver.create('/n50', {}, { sessionId, generation: 1, sequence: 50 }).answer?.result).toMatchObject({ path: '/n50' });
     // An acknowledgement beyond the last sequence number discards the responses that are already stored, but not the response to this
     // write.
     driver.create('/x', {}, { sessionId, generation: 1, sequence: 52, acknowledgedSequence: 1000 });
-    expect(driver.tree.session(sessionId)).toMatchObject({ lastSequence: 52, storedAnswerCount: 1 });
+    expect(driver.tree.session(sessionId)).toMatchObject({ lastSequence: 52, storedResponseCount: 1 });
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
@@ -369,8 +369,8 @@ describe('unacknowledged responses', () => {
   const path = '/large';
   const readPart = { type: 'getData', path } as const;
 
-  function reading(maxStoredAnswerBytes = 1 << 30): { driver: TreeDriver; sessionId: number } {
-    const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxDataBytes: 1 << 20, maxStoredAnswerBytes }));
+  function reading(maxStoredResponseBytes = 1 << 30): { driver: TreeDriver; sessionId: number } {
+    const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxDataBytes: 1 << 20, maxStoredResponseBytes }));
     driver.create(path, { data: new Uint8Array(1_000_000) });
     return { driver, sessionId: driver.open() };
   }
@@ -382,7 +382,7 @@ describe('unacknowledged responses', () => {
     const codes = Array.from({ length: 30 }, (_, n) => read(n + 1).code);
     expect(codes.filter((code) => code === 0)).toHaveLength(9);
     expect(new Set(codes.slice(9))).toEqual(new Set([ErrorCode.THROTTLEDOP]));
-    expect(driver.tree.session(sessionId)?.storedAnswerBytes).toBeLessThan(10_000_000);
+    expect(driver.tree.session(sessionId)?.storedResponseBytes).toBeLessThan(10_000_000);
     // A throttled write also consumes its sequence number and stores a response.
     expect(read(20)).toMatchObject({ code: ErrorCode.THROTTLEDOP, repeated: true });
     const loaded = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot(), [], { ...TEST_LIMITS, maxDataBytes: 1 << 20 }));

@@ -2,7 +2,7 @@ import { NO_DATA, type ValueRing } from '../memory/value-ring';
 import { Field } from '../memory/znode-columns';
 import { ChangeNumber } from '../state/change-history';
 import type { ZnodeStore } from '../state/znode-store';
-import type { AnswerEncoder } from './answer-encoder';
+import type { ResponseEncoder } from './response-encoder';
 
 const NO_WORDS = new Int32Array(0);
 
@@ -11,7 +11,7 @@ export class ValueRecorder {
   constructor(
     readonly ring: ValueRing,
     private readonly store: ZnodeStore,
-    private readonly encoder: AnswerEncoder,
+    private readonly encoder: ResponseEncoder,
   ) {}
 
   /** Saves the znode's current data as the previous value. Must be called before the data is replaced or the znode is deleted. */

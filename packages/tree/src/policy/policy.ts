@@ -64,11 +64,11 @@ export class Policy {
     return this.document.roles.some(({ name, members }) => name === ADMIN_ROLE && members.length > 0);
   }
 
-  openPaths(audience: 'anonymous' | 'authenticated', rights: number): string[] {
+  openPaths(audience: 'anonymous' | 'authenticated', permissions: number): string[] {
     if (audience === 'anonymous' && !this.admitsAnonymous) return [];
     const everyAddress = this.blocks.map(({ identity }) => identity).filter((identity) => identity.endsWith('/0'));
     const grants = this.grantsOf(this.subjectsOf(everyAddress, audience === 'anonymous'));
-    const isOpen = (index: number): boolean => (grants.atMatchKey(2 * index) & rights) !== 0;
+    const isOpen = (index: number): boolean => (grants.atMatchKey(2 * index) & permissions) !== 0;
     const isTopmost = (index: number, parent: number): boolean => index === 0 || (index !== this.showsConfig.pathIndex && !isOpen(parent));
     return this.paths.entries.flatMap(({ path, parent }, index) => (isOpen(index) && isTopmost(index, parent) ? path : []));
   }

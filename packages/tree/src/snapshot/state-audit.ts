@@ -3,7 +3,7 @@ import { compareCreation } from '../memory/sibling-order';
 import { readUtf8 } from '../memory/utf8';
 import { Field, HASHED_START, NumberField, RowKind, STRIDE } from '../memory/znode-columns';
 import { DigestSum, digestText, ItemHasher, ItemSeed } from '../state/digest';
-import { hashAnswer } from '../state/stored-answers';
+import { hashResponse } from '../state/stored-responses';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
 
 /**
@@ -127,7 +127,7 @@ function auditSessions(state: TreeState, sum: DigestSum, hasher: ItemHasher): vo
       answers.find(sequence);
       const words = new Int32Array((answers.foundBytes.length + 3) >>> 2);
       new Uint8Array(words.buffer).set(answers.foundBytes);
-      hashAnswer(hasher, session.id, sequence, answers.foundCode, words, answers.foundBytes.length);
+      hashResponse(hasher, session.id, sequence, answers.foundCode, words, answers.foundBytes.length);
       sum.add(hasher.low, hasher.high);
     }
     let count = 0;

@@ -51,8 +51,8 @@ const STORED: readonly Case[] = [
   [
     'a stored response',
     ({ state, sessionId }) => {
-      const answers = state.sessions.get(sessionId)?.answers;
-      flip(answers?.find(2) === true ? answers.foundBytes : undefined);
+      const responses = state.sessions.get(sessionId)?.answers;
+      flip(responses?.find(2) === true ? responses.foundBytes : undefined);
     },
   ],
   ['the sum of the hashes', ({ state }) => state.sum.add(1, 0)],

@@ -58,7 +58,7 @@ export class StateVerifier {
     let left = sessions.size;
     for (const session of sessions.values()) {
       items.session(session);
-      if (this.spend(ITEM_BYTES + session.storedAnswerBytes)) yield;
+      if (this.spend(ITEM_BYTES + session.storedResponseBytes)) yield;
       if ((left -= 1) === 0) break;
     }
     yield* this.verifyRequestIds(this.state.requestIds);

@@ -1,6 +1,6 @@
 import { ErrorCode, REQUEST_ID_FORGOTTEN, type Operation } from '@grove/wire';
 import { Feature } from '../feature-level';
-import { AnswerEncoder } from '../operations/answer-encoder';
+import { ResponseEncoder } from '../operations/response-encoder';
 import { loadSnapshot, TreeDriver, type Applied } from '../testing/tree-driver';
 import type { EntryView } from '../types';
 import { REQUEST_ID_KEPT_MS } from './request-id-limits';
@@ -34,8 +34,8 @@ function writeAll(driver: TreeDriver): Applied['answer'][] {
 
 /** Runs `action` as a version of Grove that words every error message differently. */
 function reworded<Result>(action: () => Result): Result {
-  const { begin } = AnswerEncoder.prototype;
-  const spy = jest.spyOn(AnswerEncoder.prototype, 'begin').mockImplementation(function (this: AnswerEncoder, zxid, code, message) {
+  const { begin } = ResponseEncoder.prototype;
+  const spy = jest.spyOn(ResponseEncoder.prototype, 'begin').mockImplementation(function (this: ResponseEncoder, zxid, code, message) {
     begin.call(this, zxid, code, `in other words: ${message}`);
   });
   try {
@@ -57,13 +57,13 @@ function stateOf({ tree }: TreeDriver): unknown {
   const cursor = tree.beginSnapshot();
   const bytes: number[] = [];
   for (let chunk = cursor.next(500); chunk !== null; chunk = cursor.next(500)) bytes.push(...chunk);
-  return [tree.digest(), tree.session(SESSION_ID)?.storedAnswerBytes, bytes];
+  return [tree.digest(), tree.session(SESSION_ID)?.storedResponseBytes, bytes];
 }
 
 test('versions with different messages have the same state, also after a restart', () => {
   const [first, second] = [startAt(LEVEL), startAt(LEVEL)];
-  expect(writeAll(first).map((answer) => answer?.message)).toEqual(WRITES.map(() => 'invalid path'));
-  expect(reworded(() => writeAll(second)).map((answer) => answer?.message)).toEqual(WRITES.map(() => 'in other words: invalid path'));
+  expect(writeAll(first).map((response) => response?.message)).toEqual(WRITES.map(() => 'invalid path'));
+  expect(reworded(() => writeAll(second)).map((response) => response?.message)).toEqual(WRITES.map(() => 'in other words: invalid path'));
   expect(stateOf(second)).toEqual(stateOf(first));
 
   const loaded = restarted(second);
@@ -80,19 +80,19 @@ test('below feature level 6, versions with different messages diverge', () => {
 
 test('a retry gets the zxid, the code and the results of the first attempt, without the message', () => {
   const driver = startAt(LEVEL);
-  const answers = writeAll(driver);
-  expect(answers[1]?.result).toMatchObject({ type: 'multi' });
-  expect(writeAll(driver)).toEqual(answers.map((answer) => ({ ...answer, message: '' })));
+  const responses = writeAll(driver);
+  expect(responses[1]?.result).toMatchObject({ type: 'multi' });
+  expect(writeAll(driver)).toEqual(responses.map((response) => ({ ...response, message: '' })));
 });
 
 test.each(['before', 'after'])('responses that predate the level keep their message, with a restart %s it is raised', (moment) => {
   const [running, other] = [startAt(LEVEL - 1), startAt(LEVEL - 1)];
-  const answers = writeAll(running);
+  const responses = writeAll(running);
   writeAll(other);
   const raised = moment === 'before' ? restarted(other) : other;
   for (const driver of [running, raised]) driver.raiseFeatureLevel(LEVEL);
   const loaded = moment === 'after' ? restarted(raised) : raised;
-  for (const driver of [running, loaded]) expect(writeAll(driver)).toEqual(answers);
+  for (const driver of [running, loaded]) expect(writeAll(driver)).toEqual(responses);
 
   // This write discards the session's older responses, and evicts the older request IDs.
   const fields = { sessionId: SESSION_ID, sequence: 4, acknowledgedSequence: 3, requestId: idOf(4) };

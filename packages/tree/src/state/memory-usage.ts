@@ -15,7 +15,7 @@ const ACL_BYTES = 100;
 export function estimateMemory({ store, sessions, requestIds, largeResponses, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
   const sessionBytes = sessions.size * SESSION_BYTES;
-  const responseBytes = sessions.storedAnswers.bytes * RESPONSES_FACTOR;
+  const responseBytes = sessions.storedResponses.bytes * RESPONSES_FACTOR;
   const requestIdBytes = requestIds.heldBytes + largeResponses.heldBytes + (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES;
   const overheadBytes =
     index.reservedBytes + sessionBytes + responseBytes + requestIdBytes + acls.size * ACL_BYTES + history.heldBytes + valueBytes;

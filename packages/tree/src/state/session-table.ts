@@ -1,7 +1,7 @@
 import type { SessionView } from '../types';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { zookeeperIdIn } from './imported-secret';
-import { AnswerMemory, StoredAnswers } from './stored-answers';
+import { ResponseMemory, StoredResponses } from './stored-responses';
 
 const NO_IDENTITIES: readonly string[] = [];
 
@@ -16,7 +16,7 @@ export class Session implements SessionView {
   firstEphemeral = 0;
   lastEphemeral = 0;
   ephemeralCount = 0;
-  readonly answers: StoredAnswers;
+  readonly answers: StoredResponses;
   readonly zookeeperId: bigint | null;
   /**
    * The distinct `scheme:id` identities used for authorization: first the identities of the connection, then the identities that the client
@@ -50,9 +50,9 @@ export class Session implements SessionView {
     readonly timeoutMs: number,
     secretHash: Uint8Array,
     hasher: ItemHasher,
-    storedAnswers: AnswerMemory,
+    storedResponses: ResponseMemory,
   ) {
-    this.answers = new StoredAnswers(storedAnswers);
+    this.answers = new StoredResponses(storedResponses);
     this.zookeeperId = zookeeperIdIn(secretHash);
     this.secret = String.fromCharCode(...secretHash);
     this.hashSecret(hasher);
@@ -75,11 +75,11 @@ export class Session implements SessionView {
     return difference === 0;
   }
 
-  get storedAnswerCount(): number {
+  get storedResponseCount(): number {
     return this.answers.count;
   }
 
-  get storedAnswerBytes(): number {
+  get storedResponseBytes(): number {
     return this.answers.byteLength;
   }
 
@@ -151,7 +151,7 @@ export interface SessionSaver {
  */
 export class SessionTable {
   /** Tracks the memory used by the stored responses of all sessions. The byte count is the same on every replica. */
-  readonly storedAnswers = new AnswerMemory();
+  readonly storedResponses = new ResponseMemory();
   private readonly byId = new Map<number, Session>();
   private readonly byZookeeperId = new Map<bigint, Session>();
   private readonly dirty: Session[] = [];
@@ -191,7 +191,7 @@ export class SessionTable {
    * Opens a session. `secretHash` is copied, because it may be a view of a larger buffer that the session would otherwise keep in memory.
    */
   open(id: number, timeoutMs: number, secretHash: Uint8Array): Session {
-    const session = new Session(id, timeoutMs, secretHash, this.hasher, this.storedAnswers);
+    const session = new Session(id, timeoutMs, secretHash, this.hasher, this.storedResponses);
     this.byId.set(id, session);
     if (session.zookeeperId !== null) this.byZookeeperId.set(session.zookeeperId, session);
     this.dirty.push(session);

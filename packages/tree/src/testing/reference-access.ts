@@ -26,7 +26,7 @@ export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureL
     if (!kept.some((entry) => entry.rights === permissions && entry.identity === identity)) kept.push({ rights: permissions, identity });
   };
   for (const { rights, identity } of acl) {
-    if (rights < (featureLevel >= Feature.emptyRights ? 0 : 1) || rights > RIGHT.all || identity.scheme.includes(':')) return null;
+    if (rights < (featureLevel >= Feature.emptyPermissions ? 0 : 1) || rights > RIGHT.all || identity.scheme.includes(':')) return null;
     if (identity.scheme === 'auth') {
       const authenticated = [...caller.session, ...caller.call].filter((each) => each.startsWith('digest:') || each.startsWith('x509:'));
       if (authenticated.length === 0) return null;

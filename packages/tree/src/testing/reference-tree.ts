@@ -70,14 +70,14 @@ interface Znode {
 interface ReferenceSession {
   generation: number;
   lastSequence: number;
-  readonly answers: Map<number, ReferenceAnswer>;
+  readonly answers: Map<number, ReferenceResponse>;
   /** Paths of the session's ephemeral znodes. */
   readonly owned: Set<string>;
   connectionIdentities: readonly string[];
   addedIdentities: readonly string[];
 }
 
-export interface ReferenceAnswer {
+export interface ReferenceResponse {
   readonly zxid: number;
   readonly code: number;
   readonly result: OperationResult | null;
@@ -136,7 +136,7 @@ export interface ReferenceWrite {
 interface RequestIdResponse {
   readonly timeMs: number;
   readonly requestKey: string;
-  readonly answer: ReferenceAnswer;
+  readonly answer: ReferenceResponse;
 }
 
 const UNUSED_CONTAINER_MS = 600_000;
@@ -246,7 +246,7 @@ export class ReferenceTree {
   }
 
   /** Applies a write and returns its response. Returns null if the write is a duplicate whose stored response was already discarded. */
-  write(zxid: number, timeMs: number, write: ReferenceWrite): ReferenceAnswer | null {
+  write(zxid: number, timeMs: number, write: ReferenceWrite): ReferenceResponse | null {
     this.begin(zxid, timeMs);
     const session = this.sessions.get(write.sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call: write.caller ?? [] };
@@ -276,7 +276,7 @@ export class ReferenceTree {
     }
   }
 
-  private writeOf(write: ReferenceWrite, session: ReferenceSession | undefined): ReferenceAnswer | null {
+  private writeOf(write: ReferenceWrite, session: ReferenceSession | undefined): ReferenceResponse | null {
     if (write.sessionId === 0) return this.perform(write, 0);
     if (session === undefined) return this.refuse(ErrorCode.SESSIONEXPIRED);
     if (write.generation !== 0 && write.generation < session.generation) return this.refuse(ErrorCode.SESSIONMOVED);
@@ -293,10 +293,10 @@ export class ReferenceTree {
   }
 
   /** Serves a read from the current state. `call` holds the identities of the connection and the call. */
-  read(operation: Operation, sessionId: number, call: readonly string[] = []): ReferenceAnswer {
+  read(operation: Operation, sessionId: number, call: readonly string[] = []): ReferenceResponse {
     const session = this.sessions.get(sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call };
-    const done = (result: OperationResult): ReferenceAnswer => ({ zxid: this.zxid, code: 0, result });
+    const done = (result: OperationResult): ReferenceResponse => ({ zxid: this.zxid, code: 0, result });
     switch (operation.type) {
       case 'exists':
       case 'getData':
@@ -341,7 +341,7 @@ export class ReferenceTree {
   }
 
   /** Returns the whole subtree as one page. */
-  private subtree({ path, maxDepth = 0, withoutData = false }: GetSubtreeRequest): ReferenceAnswer {
+  private subtree({ path, maxDepth = 0, withoutData = false }: GetSubtreeRequest): ReferenceResponse {
     const code = maxDepth < 0 ? ErrorCode.BADARGUMENTS : this.mayReadAt(path);
     if (code !== 0 && code !== ErrorCode.NONODE) return this.refuse(code);
     const nodesOf = (at: string, levels: number): SubtreeNode[] => {
@@ -453,11 +453,11 @@ export class ReferenceTree {
     this.evictRequestIds();
   }
 
-  private refuse(code: number): ReferenceAnswer {
+  private refuse(code: number): ReferenceResponse {
     return { zxid: this.zxid, code, result: null };
   }
 
-  private perform(write: ReferenceWrite, sessionId: number): ReferenceAnswer {
+  private perform(write: ReferenceWrite, sessionId: number): ReferenceResponse {
     if (write.refusalCode !== undefined && write.refusalCode !== 0) return this.refuse(write.refusalCode);
     if (write.authenticated !== undefined) return this.authenticate(sessionId, write.authenticated);
     const { operation } = write;
@@ -468,7 +468,7 @@ export class ReferenceTree {
     return response;
   }
 
-  private execute(operation: Operation, sessionId: number): ReferenceAnswer {
+  private execute(operation: Operation, sessionId: number): ReferenceResponse {
     switch (operation.type) {
       case 'multi':
         return this.multi(operation.parts, sessionId);
@@ -497,7 +497,10 @@ export class ReferenceTree {
     }
   }
 
-  private put({ path, data, acl = [], parents = false, expectedMzxid, forRecipe = false }: PutRequest, sessionId: number): ReferenceAnswer {
+  private put(
+    { path, data, acl = [], parents = false, expectedMzxid, forRecipe = false }: PutRequest,
+    sessionId: number,
+  ): ReferenceResponse {
     if (this.featureLevel < Feature.put) return this.refuse(ErrorCode.UNIMPLEMENTED);
     if (!isValid(path) || (expectedMzxid ?? 0) < MZXID_ABSENT) return this.refuse(ErrorCode.BADARGUMENTS);
     if (data.length > this.maxDataBytes) return this.refuse(ErrorCode.DATATOOLARGE);
@@ -530,7 +533,7 @@ export class ReferenceTree {
     return this.znodes.get(path)?.mzxid === expected ? 0 : ErrorCode.BADVERSION;
   }
 
-  private authenticate(sessionId: number, authenticated: readonly string[]): ReferenceAnswer {
+  private authenticate(sessionId: number, authenticated: readonly string[]): ReferenceResponse {
     const session = this.sessions.get(sessionId);
     if (session === undefined) return this.refuse(ErrorCode.SESSIONEXPIRED);
     const added = unique([...session.addedIdentities, ...authenticated]);
@@ -539,7 +542,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'addAuth' } };
   }
 
-  private multi(parts: readonly MultiPart[], sessionId: number): ReferenceAnswer {
+  private multi(parts: readonly MultiPart[], sessionId: number): ReferenceResponse {
     const changesBefore = this.changes.length;
     this.before = new Map();
     const results: MultiPartResult[] = [];
@@ -590,7 +593,7 @@ export class ReferenceTree {
     return code === 0 ? { code, result: this.readZnode(part) } : { code, result: null };
   }
 
-  private setAcl(operation: Extract<Operation, { readonly type: 'setAcl' }>): ReferenceAnswer {
+  private setAcl(operation: Extract<Operation, { readonly type: 'setAcl' }>): ReferenceResponse {
     const { path } = operation;
     if (!isValid(path)) return this.refuse(ErrorCode.BADARGUMENTS);
     const acl = operation.acl.length === 0 ? null : expandAcl(operation.acl, this.caller, this.featureLevel);
@@ -608,7 +611,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'setAcl', stat: this.statOf(path) } };
   }
 
-  private advanceSequence(path: string, next: number): ReferenceAnswer {
+  private advanceSequence(path: string, next: number): ReferenceResponse {
     if (this.featureLevel < Feature.advanceSequence) return this.refuse(ErrorCode.UNIMPLEMENTED);
     if (!isValid(path) || next < 0) return this.refuse(ErrorCode.BADARGUMENTS);
     const znode = this.znodes.get(path);
@@ -621,8 +624,8 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'advanceSequence', stat: this.statOf(path) } };
   }
 
-  private getAcl(path: string): ReferenceAnswer {
-    const failed = (code: number): ReferenceAnswer => ({ zxid: this.zxid, code, result: null });
+  private getAcl(path: string): ReferenceResponse {
+    const failed = (code: number): ReferenceResponse => ({ zxid: this.zxid, code, result: null });
     if (!isValid(path)) return failed(ErrorCode.BADARGUMENTS);
     const znode = this.znodes.get(path);
     if (znode === undefined) return failed(ErrorCode.NONODE);
@@ -635,7 +638,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'getAcl', acl, stat: this.statOf(path) } };
   }
 
-  private setQuota(path: string, quota: Quota): ReferenceAnswer {
+  private setQuota(path: string, quota: Quota): ReferenceResponse {
     const limits = [quota.countHard, quota.countSoft, quota.bytesHard, quota.bytesSoft];
     if (!isValid(path) || limits.some((limit) => limit < -1) || limits.every((limit) => limit < 0)) {
       return this.refuse(ErrorCode.BADARGUMENTS);
@@ -669,7 +672,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'setQuota' } };
   }
 
-  private removeQuota(path: string): ReferenceAnswer {
+  private removeQuota(path: string): ReferenceResponse {
     if (!isValid(path)) return this.refuse(ErrorCode.BADARGUMENTS);
     if (!this.quotas.has(path)) return this.refuse(ErrorCode.NONODE);
     if (!this.allows(QUOTAS, RIGHT.delete)) return this.refuse(ErrorCode.NOAUTH);
@@ -726,7 +729,7 @@ export class ReferenceTree {
     return `count=${count},bytes=${bytes}`;
   }
 
-  private listQuotas(path: string): ReferenceAnswer {
+  private listQuotas(path: string): ReferenceResponse {
     if (path !== '' && !isValid(path)) return { zxid: this.zxid, code: ErrorCode.BADARGUMENTS, result: null };
     if (!this.allows(QUOTAS, RIGHT.read)) return { zxid: this.zxid, code: ErrorCode.NOAUTH, result: null };
     const top = path === '' ? '/' : path;

@@ -26,7 +26,7 @@ import type {
 /** Limits that are small enough for tests to reach. */
 export const TEST_LIMITS: TreeOptions = { maxDataBytes: 1000, maxMultiParts: 20, historyMaxBytes: 1 << 20 };
 
-export interface DecodedAnswer {
+export interface DecodedResponse {
   readonly zxid: number;
   readonly code: number;
   readonly message: string;
@@ -39,7 +39,7 @@ export interface Applied {
   readonly code: number;
   readonly repeated: boolean;
   /** The decoded response, or null if the response is empty. */
-  readonly answer: DecodedAnswer | null;
+  readonly answer: DecodedResponse | null;
   readonly bytes: Uint8Array;
 }
 
@@ -50,8 +50,8 @@ export function secretHashOf(byte: number): Uint8Array {
   return new Uint8Array(32).fill(byte);
 }
 
-/** Decodes an Answer using the wire package. */
-export function decodeAnswer(bytes: Uint8Array): DecodedAnswer {
+/** Decodes a response using the wire package. */
+export function decodeAnswer(bytes: Uint8Array): DecodedResponse {
   const reader = new ByteReader(bytes, 0, bytes.length);
   let zxid = 0;
   let code = 0;
@@ -186,7 +186,7 @@ export class TreeDriver {
     return this.entry(EntryKind.feature, encodeMessage('peer.FeatureLevelRaised', { level }));
   }
 
-  read(operation: Operation, caller?: ReadCaller): DecodedAnswer & Pick<ReadOutcome, 'rows' | 'watch'> {
+  read(operation: Operation, caller?: ReadCaller): DecodedResponse & Pick<ReadOutcome, 'rows' | 'watch'> {
     const bytes = encodeOperation(operation);
     const out: ReadOutcome = { code: 99, answer: new Uint8Array(0), rows: 0, watch: null };
     this.tree.read(bytes, 0, bytes.length, out, caller);

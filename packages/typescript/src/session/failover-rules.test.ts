@@ -24,7 +24,7 @@ function setUp(endpoints = ['a:1', 'b:2', 'c:3']) {
   let answered = 0;
   let confirmedAtMs = clock.nowMs();
   /** Answers new pings like a replica: a pong reports the confirmation of the previous ping. */
-  const answerPings = (reachesLeader: boolean): void => {
+  const respondToPings = (reachesLeader: boolean): void => {
     for (; answered < first.pings.length; answered += 1) {
       first.pong(10, clock.nowMs() - confirmedAtMs, first.pings[answered]).flush();
       if (reachesLeader) confirmedAtMs = clock.nowMs();
@@ -32,7 +32,7 @@ function setUp(endpoints = ['a:1', 'b:2', 'c:3']) {
   };
   const submit = (operation: Operation): void => core.submit(operation.type, true, encodeOperation(operation), 0, 0, () => undefined);
   const write = (bytes: number): void => submit({ type: 'setData', path: '/a', data: new Uint8Array(bytes), version: null });
-  return { clock, transport, core, first, states, run, answerPings, submit, write };
+  return { clock, transport, core, first, states, run, respondToPings, submit, write };
 }
 
 describe('a slow link', () => {
@@ -40,7 +40,7 @@ describe('a slow link', () => {
     ['a large frame is arriving', true, 0],
     ['a large write is being sent', false, 1_000_000],
   ])('keeps the session confirmed on a second connection while %s', (_name, isDownload, writeBytes) => {
-    const { transport, core, first, states, run, answerPings, write } = setUp();
+    const { transport, core, first, states, run, respondToPings, write } = setUp();
     first.isTransferring = isDownload;
     if (!isDownload) write(writeBytes);
     run(30_000, () => {
@@ -52,7 +52,7 @@ describe('a slow link', () => {
     // The events up to the zxid of a KeepAlive response have not been delivered yet.
     expect(core.lastZxidSeen).toBeLessThan(99);
     first.isTransferring = false;
-    run(2_000, () => answerPings(true));
+    run(2_000, () => respondToPings(true));
     expect(transport.keepAlives).toMatchObject([{ isClosed: true }]);
     expect(first.isClosed).toBe(false);
   });
@@ -101,12 +101,12 @@ describe('a replica that cannot reach the leader', () => {
     ['a waiting client', true, 2_700],
     ['an idle client', false, 4_000],
   ])('is left by %s before its locks are lost', (_name, isWaiting, limitMs) => {
-    const { transport, states, run, answerPings, write } = setUp();
+    const { transport, states, run, respondToPings, write } = setUp();
     if (isWaiting) write(1);
-    run(5_100, () => answerPings(true));
+    run(5_100, () => respondToPings(true));
     expect(transport.keepAlives).toEqual([]);
     const leftAfterMs = run(10_000, () => {
-      answerPings(false);
+      respondToPings(false);
       const last = transport.keepAlives.at(-1);
       if (last?.endpoint === 'b:2') last.events.onClosed('refused');
       else last?.respond(0);
@@ -118,9 +118,9 @@ describe('a replica that cannot reach the leader', () => {
   });
 
   test('is kept while no replica gets a confirmation, and after all recover', () => {
-    const { transport, core, first, run, answerPings, write } = setUp();
+    const { transport, core, first, run, respondToPings, write } = setUp();
     write(1);
-    run(8_000, () => answerPings(false));
+    run(8_000, () => respondToPings(false));
     expect(core.state).toBe('SUSPENDED');
     expect(transport.keepAlives.length).toBeLessThanOrEqual(3);
     // A replica confirms the pings that it has received as soon as the leader is back.
@@ -132,16 +132,16 @@ describe('a replica that cannot reach the leader', () => {
 });
 
 test('waits for the whole silence limit if the replica had already slowed down', () => {
-  const { run, answerPings, write } = setUp();
+  const { run, respondToPings, write } = setUp();
   write(1);
   run(1_100, () => undefined);
-  answerPings(true);
+  respondToPings(true);
   expect(run(10_000, () => undefined)).toBeGreaterThan(2_200);
 });
 
 test('P13 leaves a frozen replica within 2.2 s after a request', () => {
-  const { run, answerPings, write } = setUp();
-  run(1_700, () => answerPings(true));
+  const { run, respondToPings, write } = setUp();
+  run(1_700, () => respondToPings(true));
   write(1);
   expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_200);
 });
@@ -271,8 +271,8 @@ describe('two impaired replicas of five', () => {
   });
 
   test('opens no further connection after a crash', () => {
-    const { clock, transport, first, run, answerPings } = setUp(FIVE);
-    run(3_000, () => answerPings(true));
+    const { clock, transport, first, run, respondToPings } = setUp(FIVE);
+    run(3_000, () => respondToPings(true));
     first.break('reset');
     clock.advance(900);
     expect(transport.keepAlives).toEqual([]);
@@ -342,9 +342,9 @@ describe('a lock holder', () => {
   });
 
   test('opens no further connection while it is healthy and idle', () => {
-    const { core, transport, run, answerPings } = setUp();
+    const { core, transport, run, respondToPings } = setUp();
     core.noteWrite(LOCK);
-    run(60_000, () => answerPings(true));
+    run(60_000, () => respondToPings(true));
     expect(transport.keepAlives).toEqual([]);
   });
 });

@@ -68,7 +68,7 @@ export class PingTracker {
     this.bytesAhead += bytes;
   }
 
-  /** Returns when the next ping is due. It does not depend on the answers to earlier pings. */
+  /** Returns when the next ping is due. It does not depend on the responses to earlier pings. */
   nextPingAtMs(limits: LivenessLimits, isInUse: boolean): number {
     const atMs = this.lastPingAtMs + (isInUse || this.hasSentRequest ? limits.activeIntervalMs : limits.idleIntervalMs);
     const decisiveAtMs = this.decisivePingAtMs(limits);

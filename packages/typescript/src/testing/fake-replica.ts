@@ -1,7 +1,7 @@
 import {
   SessionResponseBuilder,
   decodeOperation,
-  encodeAnswer,
+  encodeResponse,
   encodeMessage,
   visitSessionRequest,
   withClusterId,
@@ -148,7 +148,7 @@ export class FakeConnection {
 
   answer(request: SeenRequest | undefined, zxid: number, result?: OperationResult, code = 0): this {
     if (request === undefined) throw new Error('there is no such request');
-    this.builder.answer(request.id, encodeAnswer({ zxid, code, ...(result === undefined ? {} : { result }) }));
+    this.builder.answer(request.id, encodeResponse({ zxid, code, ...(result === undefined ? {} : { result }) }));
     return this;
   }
 

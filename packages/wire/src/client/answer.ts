@@ -24,25 +24,25 @@ export function decodeResult(type: OperationType, buffer: Uint8Array, start?: nu
   return reader.failed ? null : (result ?? null);
 }
 
-export function encodeAnswer(answer: Encodable<Answer>): Uint8Array {
-  return encodeMessage('Answer', answer);
+export function encodeResponse(response: Encodable<Answer>): Uint8Array {
+  return encodeMessage('Answer', response);
 }
 
-/** Reads an Answer without decoding its result. Returns null if it is malformed. */
+/** Reads a response without decoding its result. Returns null if it is malformed. */
 export function readAnswer(bytes: Uint8Array): AnswerView | null {
-  const answerReader = new ByteReader(bytes);
-  const answer = new AnswerView().read(answerReader);
-  return answerReader.failed ? null : answer;
+  const responseReader = new ByteReader(bytes);
+  const response = new AnswerView().read(responseReader);
+  return responseReader.failed ? null : response;
 }
 
-/** An Answer whose `result` is null if the operation failed. */
-export type UnaryAnswer<Type extends OperationType> = Pick<Answer, 'zxid' | 'code' | 'message' | 'retryAfterMs'> & {
+/** A response whose `result` is null if the operation failed. */
+export type UnaryResponse<Type extends OperationType> = Pick<Answer, 'zxid' | 'code' | 'message' | 'retryAfterMs'> & {
   readonly result: ResultOf<Type> | null;
 };
 
 /** Returns null if the message is malformed, or its result is not of type `type`. */
-export function decodeUnaryAnswer<Type extends OperationType>(type: Type, bytes: Uint8Array): UnaryAnswer<Type> | null {
-  const answer = decodeMessage('Answer', bytes);
-  if (answer !== null && answer.code !== 0) return { ...answer, result: null };
-  return answer?.result?.type === type ? (answer as UnaryAnswer<Type>) : null;
+export function decodeUnaryAnswer<Type extends OperationType>(type: Type, bytes: Uint8Array): UnaryResponse<Type> | null {
+  const response = decodeMessage('Answer', bytes);
+  if (response !== null && response.code !== 0) return { ...response, result: null };
+  return response?.result?.type === type ? (response as UnaryResponse<Type>) : null;
 }

@@ -70,10 +70,10 @@ export class SessionRequestBuilder {
 export interface SessionResponseVisitor {
   onStarted(started: SessionStarted): void;
   /**
-   * Called for each response to a request. The encoded result is in `frame`, from `answer.resultStart` to `answer.resultEnd`; decode it
+   * Called for each response to a request. The encoded result is in `frame`, from `response.resultStart` to `response.resultEnd`; decode it
    * with `decodeResult`.
    */
-  onAnswer(frame: Uint8Array, answer: AnswerView): void;
+  onAnswer(frame: Uint8Array, response: AnswerView): void;
   /** Called for each watch event of a known type. Its byte fields are views of the frame, not copies. */
   onEvent(event: KnownEvent): void;
   onPong(id: number, zxid: number, confirmedMsAgo: number, behindMs: number): void;
@@ -82,15 +82,15 @@ export interface SessionResponseVisitor {
 }
 
 /** Passes an item to `visitor`. Returns the item if it is an event, and otherwise null. */
-function readItem(reader: ByteReader, answer: AnswerView, visitor: SessionResponseVisitor): KnownEvent | null {
+function readItem(reader: ByteReader, response: AnswerView, visitor: SessionResponseVisitor): KnownEvent | null {
   let event: KnownEvent | null = null;
   while (reader.next()) {
     const field = (reader.key & 7) === 2 ? reader.key >>> 3 : 0;
     if (field === ItemField.answer) {
       const outer = reader.enter();
-      answer.read(reader);
+      response.read(reader);
       reader.leave(outer);
-      if (!reader.failed) visitor.onAnswer(reader.buffer, answer);
+      if (!reader.failed) visitor.onAnswer(reader.buffer, response);
     } else if (field === ItemField.event) {
       const received = reader.message(readEvent);
       if (!reader.failed && isKnownEvent(received)) visitor.onEvent((event = received));

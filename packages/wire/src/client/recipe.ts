@@ -1,7 +1,7 @@
 import { decodeMessage } from '../encoding/message';
 import type { Messages } from '../generated/messages';
 import { encodeOperation, type MultiPart } from './operation';
-import { answerToUnaryResponse, failingPart } from './unary';
+import { toUnaryResponse, failingPart } from './unary';
 
 /** The unary methods of queues and barriers. */
 export const recipeMethods = ['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'] as const;
@@ -14,12 +14,12 @@ export function encodeMultiAfter(encodedParts: readonly Uint8Array[], parts: rea
   return encodeOperation({ type: 'multi', parts: [...encodedParts, ...parts] as MultiPart[] });
 }
 
-/** Describes the part that made such a multi fail, if it is one of the caller's. `answer` is the encoded Answer. */
+/** Describes the part that made such a multi fail, if it is one of the caller's. `response` is the encoded response. */
 export function failedPart(
   encodedParts: readonly Uint8Array[],
-  answer: Uint8Array,
+  response: Uint8Array,
 ): { path: string; multi: { part: number; response: Uint8Array } } | undefined {
-  const result = answerToUnaryResponse('multi', answer);
+  const result = toUnaryResponse('multi', response);
   const part = result === null || result.code === 0 ? null : failingPart(result.response);
   const encoded = encodedParts[part ?? -1];
   if (result === null || part === null || encoded === undefined) return undefined;

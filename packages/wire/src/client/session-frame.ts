@@ -96,14 +96,14 @@ export class SessionResponseBuilder {
     this.item({ started });
   }
 
-  /** Appends a response. `answer` holds the encoded Answer fields without the ID, and is copied. */
-  answer(id: number, answer: Uint8Array): void {
+  /** Appends a response. `response` holds the encoded response fields without the ID, and is copied. */
+  answer(id: number, response: Uint8Array): void {
     const writer = (this.writer ??= writerPool.take());
-    const answerLength = 1 + varintLength(id) + answer.length;
-    writer.keyAndVarint((1 << 3) | 2, 1 + varintLength(answerLength) + answerLength);
-    writer.keyAndVarint((2 << 3) | 2, answerLength);
+    const responseLength = 1 + varintLength(id) + response.length;
+    writer.keyAndVarint((1 << 3) | 2, 1 + varintLength(responseLength) + responseLength);
+    writer.keyAndVarint((2 << 3) | 2, responseLength);
     writer.keyAndVarint((1 << 3) | 0, id);
-    writer.append(answer);
+    writer.append(response);
   }
 
   /** Appends an error response without a result. */

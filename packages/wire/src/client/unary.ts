@@ -70,12 +70,12 @@ export function splitUnary<Caller = undefined>(kind: UnaryKind, bytes: Uint8Arra
 }
 
 /**
- * Converts an encoded Answer (without an ID) into a unary response. `response` includes the zxid and must be sent only if `code` is 0.
- * Returns null if the Answer is malformed or belongs to another operation type.
+ * Converts an encoded response (without an ID) into a unary response. `response` includes the zxid and must be sent only if `code` is 0.
+ * Returns null if the response is malformed or belongs to another operation type.
  */
-export function answerToUnaryResponse(
+export function toUnaryResponse(
   kind: UnaryKind,
-  answerBytes: Uint8Array,
+  responseBytes: Uint8Array,
 ): {
   readonly code: number;
   readonly message: string;
@@ -83,12 +83,18 @@ export function answerToUnaryResponse(
   readonly zxid: number;
   readonly response: Uint8Array;
 } | null {
-  const answer = readAnswer(answerBytes);
-  if (answer === null || (answer.resultField !== 0 && answer.resultField !== OperationField[kind])) return null;
-  const writer = writerFor(answer.resultEnd - answer.resultStart + 32);
-  writer.append(answerBytes, answer.resultStart, answer.resultEnd);
-  writer.integerField(ZXID_FIELD, answer.zxid);
-  return { code: answer.code, message: answer.message, retryAfterMs: answer.retryAfterMs, zxid: answer.zxid, response: bytesOf(writer) };
+  const response = readAnswer(responseBytes);
+  if (response === null || (response.resultField !== 0 && response.resultField !== OperationField[kind])) return null;
+  const writer = writerFor(response.resultEnd - response.resultStart + 32);
+  writer.append(responseBytes, response.resultStart, response.resultEnd);
+  writer.integerField(ZXID_FIELD, response.zxid);
+  return {
+    code: response.code,
+    message: response.message,
+    retryAfterMs: response.retryAfterMs,
+    zxid: response.zxid,
+    response: bytesOf(writer),
+  };
 }
 
 /** Returns the index of the first operation with a nonzero error code in an encoded MultiResponse, or null if there is none. */

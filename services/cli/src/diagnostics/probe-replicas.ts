@@ -26,9 +26,9 @@ export async function surveyCluster(context: Context, question: Question): Promi
   };
   const configured = new Map([...new Set(context.endpoints)].map((endpoint) => [endpoint, probeEndpoint(endpoint)]));
   const all = Promise.all(context.endpoints.flatMap((endpoint) => configured.get(endpoint) ?? []));
-  const shortlyAfterAnswer = async (pendingProbe: Promise<Probe>): Promise<unknown> =>
+  const shortlyAfterResponse = async (pendingProbe: Promise<Probe>): Promise<unknown> =>
     isResponding(await pendingProbe) ? sleep(TYPICAL_RESPONSE_MS, null, { ref: false }) : all;
-  await Promise.race([all, ...[...configured.values()].map(shortlyAfterAnswer)]);
+  await Promise.race([all, ...[...configured.values()].map(shortlyAfterResponse)]);
 
   const relays = answered.toSorted(byFreshness);
   const members = await membersOf(context, relays);

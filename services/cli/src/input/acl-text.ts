@@ -12,12 +12,12 @@ const letters = [
   ['a', Right.admin],
 ] as const;
 
-export function formatRights(permissions: number): string {
+export function formatPermissions(permissions: number): string {
   return letters.map(([letter, right]) => ((permissions & right) === 0 ? '' : letter)).join('');
 }
 
 export function formatAcl(acl: Acl): string {
-  return `${acl.identity.scheme}:${acl.identity.id}:${formatRights(acl.rights)}`;
+  return `${acl.identity.scheme}:${acl.identity.id}:${formatPermissions(acl.rights)}`;
 }
 
 /**
@@ -28,10 +28,10 @@ export function parseAcl(text: string): Acl[] {
   const list: Acl[] = [];
   let unparsed = text;
   while (unparsed !== '') {
-    const [matched, scheme, id, rights] = /^([^:,]+):(.*?):([cdrwa]+)(?:,|$)/s.exec(unparsed) ?? [];
-    if (matched === undefined || scheme === undefined || id === undefined || rights === undefined) break;
+    const [matched, scheme, id, permissions] = /^([^:,]+):(.*?):([cdrwa]+)(?:,|$)/s.exec(unparsed) ?? [];
+    if (matched === undefined || scheme === undefined || id === undefined || permissions === undefined) break;
     list.push({
-      rights: letters.reduce((sum, [letter, right]) => (rights.includes(letter) ? sum | right : sum), 0),
+      rights: letters.reduce((sum, [letter, right]) => (permissions.includes(letter) ? sum | right : sum), 0),
       identity: { scheme: scheme.trim(), id },
     });
     unparsed = unparsed.slice(matched.length);

@@ -1,4 +1,4 @@
-import { kindOf } from '@grove/migration/mirror/zookeeper-side';
+import { kindOf } from '@grove/migration/copy/zookeeper-side';
 import { parseZooKeeperAddress } from './address';
 
 test.each([

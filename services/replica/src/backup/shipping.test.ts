@@ -66,7 +66,7 @@ class BackedUpCluster {
     const paths = Array.from({ length: count }, () => `/n${(this.written += 1)}`);
     const ids = paths.map((path) => client.add(create(path, path)));
     client.flush();
-    return ids.map((id, n) => ({ path: paths[n] ?? '', zxid: client.answerTo(id).zxid }));
+    return ids.map((id, n) => ({ path: paths[n] ?? '', zxid: client.responseTo(id).zxid }));
   }
 
   /** Runs one interval of a replica's shipper. */

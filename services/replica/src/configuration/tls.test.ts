@@ -1,6 +1,6 @@
 import { Client, credentials, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import { createMetrics, type Metrics } from '../telemetry';
-import { encodeAnswer, encodeUnaryRequest } from '@grove/wire';
+import { encodeResponse, encodeUnaryRequest } from '@grove/wire';
 import { ClientServer } from '../grpc/client-server';
 import { PeerServer } from '../peers/peer-server';
 import { GrpcPeerTransport } from '../peers/peer-transport';
@@ -113,7 +113,7 @@ describe('client TLS', () => {
 
   async function listen(args: readonly string[]): Promise<void> {
     engine = new FakeEngine();
-    engine.answer = () => encodeAnswer({ zxid: 77, code: 0, result: { type: 'sync' } });
+    engine.answer = () => encodeResponse({ zxid: 77, code: 0, result: { type: 'sync' } });
     metrics = createMetrics(() => null);
     server = new ClientServer(engine, accepted(args), new SystemClock(), metrics);
     port = await server.port.listen('127.0.0.1', 0);

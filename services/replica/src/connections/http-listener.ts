@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from 'node:net';
 import type { CountRefusal } from '../telemetry';
 import { splitTarget } from './absolute-form';
-import { answerAfterHalfClose } from './half-close';
+import { respondAfterHalfClose } from './half-close';
 import { reportFault } from './fault-scope';
 import { listenOn } from './listen-on';
 import { checkFirstBytes } from './misdirected-clients';
@@ -32,7 +32,7 @@ export class HttpListener {
         request.socket.destroy();
       });
     });
-    answerAfterHalfClose(this.server);
+    respondAfterHalfClose(this.server);
     this.server.requestTimeout = 10_000;
     this.server.headersTimeout = 10_000;
     this.server.on('connection', (socket: Socket) => this.track(socket));

@@ -2,7 +2,7 @@ import type { ByteCall, CallEvents, Headers, ReadScheduler } from '@grove/http2'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { FaultScope } from './fault-scope';
-import { answerAfterHalfClose } from './half-close';
+import { respondAfterHalfClose } from './half-close';
 import { Http1Call, type Http1CallOptions } from './http1-call';
 
 export interface Http1Options extends Http1CallOptions {
@@ -50,7 +50,7 @@ export class Http1Server {
     // Remove the limit on the number of headers. Node.js silently drops headers beyond that limit, and a dropped header could be `Origin`.
     // The limit on the total header size still applies.
     this.server.maxHeadersCount = 0;
-    answerAfterHalfClose(this.server);
+    respondAfterHalfClose(this.server);
     // Emit 'listening' manually. This server never listens on a port, but Node.js starts to enforce the HTTP timeouts only after the
     // 'listening' event.
     this.server.emit('listening');

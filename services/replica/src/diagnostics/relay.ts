@@ -140,7 +140,7 @@ export class Relay {
 
   /**
    * Cluster names are rarely unique, but data directory IDs are random, so one ID that both sides know identifies the cluster. A replica
-   * that has not joined a cluster has no state to reveal or change, and its answer shows the operator that it is waiting to join.
+   * that has not joined a cluster has no state to reveal or change, and its response shows the operator that it is waiting to join.
    */
   private isFromOwnCluster({ cluster, senderIncarnation, recipientIncarnation }: PeerRelayRequest): boolean {
     const members = this.deps.members();

@@ -2,7 +2,7 @@ import { Client, credentials, Metadata, type ClientDuplexStream, type ClientRead
 import {
   decodeStatusDetails,
   decodeUnaryResponse,
-  encodeAnswer,
+  encodeResponse,
   encodeUnaryRequest,
   ErrorCode,
   GrpcStatus,
@@ -110,10 +110,10 @@ describe('client server', () => {
 
   describe('unary calls', () => {
     test('pass the operation and options to the engine and return its result with the zxid', async () => {
-      engine.answer = () => encodeAnswer({ zxid: 77, code: 0, message: '', retryAfterMs: 0, result: { type: 'sync' } });
+      engine.answer = () => encodeResponse({ zxid: 77, code: 0, message: '', retryAfterMs: 0, result: { type: 'sync' } });
       const response = await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
       expect([...response]).toEqual([15 << 3, 77]);
-      engine.answer = () => encodeAnswer({ zxid: 78, code: ErrorCode.NONODE, message: '', retryAfterMs: 0 });
+      engine.answer = () => encodeResponse({ zxid: 78, code: ErrorCode.NONODE, message: '', retryAfterMs: 0 });
       await failure(path('GetData'), getData);
       expect(engine.calls[1]).toMatchObject({ sessionId: 5, linearizable: true, minZxid: 8 });
       expect(Buffer.from(engine.calls[1]?.sessionSecret ?? []).toString()).toBe('secret');
@@ -124,7 +124,7 @@ describe('client server', () => {
 
     test("every entry point passes the client's address to the engine", async () => {
       const caller = { identities: ['ip:127.0.0.1'], address: expect.stringMatching(/^127\.0\.0\.1:\d+$/) as string };
-      engine.answer = () => encodeAnswer({ zxid: 77, code: 0, result: { type: 'sync' } });
+      engine.answer = () => encodeResponse({ zxid: 77, code: 0, result: { type: 'sync' } });
       await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
       expect(engine.calls[0]?.caller).toMatchObject(caller);
       engine.session = { ok: true, value: { sessionId: 6, sessionSecret: new Uint8Array(16), timeoutMs: 0, zxid: 6 } };
@@ -170,7 +170,7 @@ describe('client server', () => {
       // OUTCOMEUNKNOWN must never map to UNAVAILABLE, because gRPC middleware automatically retries UNAVAILABLE.
       [ErrorCode.OUTCOMEUNKNOWN, GrpcStatus.UNKNOWN, 'OUTCOMEUNKNOWN'],
     ])('code %i becomes status %i with an ErrorInfo that names %s, path and zxid', async (code, status, reason) => {
-      engine.answer = () => encodeAnswer({ zxid: 9, code, message: 'because', retryAfterMs: 0 });
+      engine.answer = () => encodeResponse({ zxid: 9, code, message: 'because', retryAfterMs: 0 });
       const failed = await failure(path('GetData'), getData);
       expect(failed).toMatchObject({ code: status, message: `${reason}: /a: because`, details: { reason, path: '/a', zxid: 9 } });
     });
@@ -180,7 +180,7 @@ describe('client server', () => {
       [RESPONSE_WITHHELD, false],
       ['the write may still be applied', undefined],
     ])('OUTCOMEUNKNOWN with the message "%s" has retryable = %s', async (message, retryable) => {
-      engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.OUTCOMEUNKNOWN, message });
+      engine.answer = () => encodeResponse({ zxid: 9, code: ErrorCode.OUTCOMEUNKNOWN, message });
       const failed = await failure(path('Multi'), multiOf(1));
       expect([failed.message, failed.details?.retryable]).toEqual([`OUTCOMEUNKNOWN: ${message}`, retryable]);
     });
@@ -194,7 +194,7 @@ describe('client server', () => {
       [{ code: ErrorCode.OUTCOMEUNKNOWN }, ['OUTCOMEUNKNOWN', undefined, '100']],
       [{ code: ErrorCode.OUTCOMEUNKNOWN, message: REQUEST_ID_FORGOTTEN }, ['OUTCOMEUNKNOWN', 'REQUEST_ID_FORGOTTEN', undefined]],
     ])('the error %j has the trailers %j', async (answer, trailers) => {
-      engine.answer = () => encodeAnswer({ zxid: 9, ...answer });
+      engine.answer = () => encodeResponse({ zxid: 9, ...answer });
       expect((await failure(path('GetData'), getData)).trailers).toEqual(trailers);
     });
 
@@ -208,7 +208,7 @@ describe('client server', () => {
         null,
       );
     const failedMulti = (count: number, failing: number) =>
-      encodeAnswer({
+      encodeResponse({
         zxid: 9,
         code: ErrorCode.NONODE,
         result: {
@@ -239,7 +239,7 @@ describe('client server', () => {
     });
 
     test('a throttled call includes a retry delay', async () => {
-      engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.THROTTLEDOP, message: '', retryAfterMs: 1_250 });
+      engine.answer = () => encodeResponse({ zxid: 9, code: ErrorCode.THROTTLEDOP, message: '', retryAfterMs: 1_250 });
       expect(await failure(path('GetData'), getData)).toMatchObject({
         code: GrpcStatus.RESOURCE_EXHAUSTED,
         details: { reason: 'THROTTLEDOP', retryAfterMs: 1_250 },
@@ -267,7 +267,7 @@ describe('client server', () => {
     });
 
     test('a very long path does not break the headers of the error', async () => {
-      engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.NONODE, message: '', retryAfterMs: 0 });
+      engine.answer = () => encodeResponse({ zxid: 9, code: ErrorCode.NONODE, message: '', retryAfterMs: 0 });
       const failed = await failure(
         path('GetData'),
         encodeUnaryRequest({ type: 'getData', path: `/${'ü'.repeat(900_000)}`, watch: false }, null),

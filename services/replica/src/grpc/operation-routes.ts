@@ -2,7 +2,7 @@ import type { EngineApi } from '@grove/engine';
 import {
   ErrorCode,
   OperationField,
-  answerToUnaryResponse,
+  toUnaryResponse,
   failingPart,
   pathOfOperation,
   rpcNameOf,
@@ -30,7 +30,7 @@ function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
         return;
       }
       engine.call(call, (responseBytes) => {
-        const response = answerToUnaryResponse(kind, responseBytes);
+        const response = toUnaryResponse(kind, responseBytes);
         if (response === null)
           reply.failed({
             code: ErrorCode.OUTCOMEUNKNOWN,
@@ -45,11 +45,7 @@ function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
 }
 
 /** For a failed multi, reports the path of the failing operation if the result identifies it. */
-function failureOf(
-  kind: UnaryKind,
-  operation: Uint8Array,
-  response: NonNullable<ReturnType<typeof answerToUnaryResponse>>,
-): FailureDetails {
+function failureOf(kind: UnaryKind, operation: Uint8Array, response: NonNullable<ReturnType<typeof toUnaryResponse>>): FailureDetails {
   const part = kind === 'multi' ? failingPart(response.response) : null;
   return { ...response, path: pathOf(kind, operation, part), ...(part !== null && { multi: { part, response: response.response } }) };
 }

@@ -49,7 +49,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.metrics.framesReceivedTotal.inc();
     this.metrics.frameReceivedBytesTotal.inc(frame.length);
     if (this.isAttached) this.stream.receive(frame);
-    if (this.isAttached) this.stream.answerIfAlone?.();
+    if (this.isAttached) this.stream.respondIfAlone?.();
   }
 
   /** Called when the backlog has drained. */

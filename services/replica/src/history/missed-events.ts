@@ -63,11 +63,11 @@ class Read implements MissedEventsRead {
     const { signal } = this.abort;
     signal.throwIfAborted();
     const { watches, after, view } = this.listener.begin();
-    let turnEndMs = Infinity;
+    let tickEndMs = Infinity;
     for await (const page of this.pages({ watches, after }, view)) {
       signal.throwIfAborted();
       const hasAdvanced = page.position.zxid !== after.zxid || page.position.ordinal !== after.ordinal;
-      if (hasAdvanced) turnEndMs = Math.min(turnEndMs, performance.now() + TURN_MS);
+      if (hasAdvanced) tickEndMs = Math.min(tickEndMs, performance.now() + TURN_MS);
       let timer: NodeJS.Timeout | undefined;
       const resumed = new Promise<boolean>((resolve) => {
         this.resume = resolve;
@@ -76,7 +76,7 @@ class Read implements MissedEventsRead {
       this.listener.onPage(page);
       const shouldContinue = await resumed;
       clearTimeout(timer);
-      if (!shouldContinue || (slots.isContended && performance.now() >= turnEndMs)) return { type: 'interrupted' };
+      if (!shouldContinue || (slots.isContended && performance.now() >= tickEndMs)) return { type: 'interrupted' };
     }
     return { type: 'complete' };
   }

@@ -14,7 +14,7 @@ import {
 } from '@grove/wire';
 
 const PROBE_TIMEOUT_MS = 1_500;
-/** A peer's answer to a probe is reused for this long, so that many watches that resume at once share one probe. */
+/** A peer's response to a probe is reused for this long, so that many watches that resume at once share one probe. */
 const PROBE_KEPT_MS = 1_000;
 /** The limit for one call, including its wait for a slot at the peer. */
 export const READ_TIMEOUT_MS = 20_000;

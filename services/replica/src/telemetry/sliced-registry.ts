@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 
 const SLICE_MS = 1;
@@ -33,7 +33,7 @@ export class SlicedRegistry extends Registry {
     const texts: string[] = [];
     for (const { name } of this.getMetricsAsArray()) {
       if (performance.now() - startMs >= SLICE_MS) {
-        await nextTurn();
+        await nextTick();
         startMs = performance.now();
       }
       texts.push(await this.getSingleMetricAsString(name));

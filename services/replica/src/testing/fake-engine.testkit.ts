@@ -1,5 +1,5 @@
 import type {
-  AnswerBytes,
+  ResponseBytes,
   Caller,
   ClientSink,
   DiagnosisApi,
@@ -69,7 +69,7 @@ export class FakeEngine implements EngineApi {
   /** The caller of each `openSession` call. */
   readonly openers: (Caller | undefined)[] = [];
   stopped = false;
-  answer: (call: UnaryCall) => AnswerBytes = () => new Uint8Array(0);
+  answer: (call: UnaryCall) => ResponseBytes = () => new Uint8Array(0);
   session: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }> = {
     ok: false,
     code: -7,
@@ -130,7 +130,7 @@ export class FakeEngine implements EngineApi {
     return stream;
   }
 
-  call(call: UnaryCall, done: (response: AnswerBytes) => void): void {
+  call(call: UnaryCall, done: (response: ResponseBytes) => void): void {
     this.calls.push(call);
     done(this.answer(call));
   }

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
+import { ErrorCode, OperationField, encodeResponse } from '@grove/wire';
 import { OpCode, Xid } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import type { FakeEngine, FakeStream } from '../testing/fake-engine.testkit';
@@ -61,9 +61,9 @@ describe('requests', () => {
     ]);
     await engine.until(() => stream.frames.length > 0);
     sendFromEngine(stream, (builder) => {
-      builder.answer(1, encodeAnswer({ zxid: 60, code: ErrorCode.NONODE }));
+      builder.answer(1, encodeResponse({ zxid: 60, code: ErrorCode.NONODE }));
       builder.pong(2, 60, 10);
-      builder.answer(2, encodeAnswer({ zxid: 61, code: 0 }));
+      builder.answer(2, encodeResponse({ zxid: 61, code: 0 }));
     });
     expect((await Promise.all(replies)).map((reply) => [reply?.xid, reply?.zxid, reply?.error])).toEqual([
       [1, 60, -101],
@@ -184,7 +184,7 @@ describe('requests', () => {
     await engine.until(() => stream.frames.length > 0);
     sendFromEngine(stream, (builder) => {
       builder.event(2, '/a', 60);
-      builder.answer(1, encodeAnswer({ zxid: 60, code: 0 }));
+      builder.answer(1, encodeResponse({ zxid: 60, code: 0 }));
       builder.event(1, '/b', 61);
     });
     await client.until((packet) => packet.kind === 'event' && packet.path === '/b');
@@ -254,7 +254,7 @@ describe('requests', () => {
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
     sendFromEngine(stream, (builder) => {
-      builder.answer(1, encodeAnswer({ zxid: 70, code: 0, result: { type: 'close' } }));
+      builder.answer(1, encodeResponse({ zxid: 70, code: 0, result: { type: 'close' } }));
       builder.ended(0, '');
     });
     stream.sink.end();

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { OperationField, SessionResponseBuilder, encodeAnswer, visitSessionRequest, type OperationResult, type Stat } from '@grove/wire';
+import { OperationField, SessionResponseBuilder, encodeResponse, visitSessionRequest, type OperationResult, type Stat } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/testing/test-connection';
 import { readConfiguration, type Configuration } from '../configuration/configuration';
 import { FakeEngine, type FakeStream } from '../testing/fake-engine.testkit';
@@ -119,7 +119,7 @@ export async function connectWithSession(more: Partial<typeof STARTED> = {}): Pr
 }
 
 export function answer(stream: FakeStream, id: number, zxid: number, code = 0, result?: OperationResult): void {
-  sendFromEngine(stream, (builder) => builder.answer(id, encodeAnswer({ zxid, code, ...(result !== undefined && { result }) })));
+  sendFromEngine(stream, (builder) => builder.answer(id, encodeResponse({ zxid, code, ...(result !== undefined && { result }) })));
 }
 
 /** Starts a new server for each test in the file. */

@@ -1,4 +1,4 @@
-import { ErrorCode, SessionResponseBuilder, encodeAnswer, type OperationResult, type Stat } from '@grove/wire';
+import { ErrorCode, SessionResponseBuilder, encodeResponse, type OperationResult, type Stat } from '@grove/wire';
 import { JuteReader, JuteWriter, OpCode, readEvent, readReplyHeader, readResult, type ZooKeeperResult } from '@grove/zookeeper-wire';
 import { ReplyTranslation, type FrameListener } from './reply-translation';
 import { CONFIG_NOTE } from './request-translation';
@@ -186,7 +186,7 @@ describe('replies', () => {
   ];
 
   test.each(cases)('%s', (_name, type, result, expected, note = null) => {
-    expect(replyTo(type, encodeAnswer({ zxid: 2 ** 45, code: 0, result }), note)).toEqual({ zxid: 2 ** 45, error: 0, result: expected });
+    expect(replyTo(type, encodeResponse({ zxid: 2 ** 45, code: 0, result }), note)).toEqual({ zxid: 2 ** 45, error: 0, result: expected });
   });
 
   test('an error reply has only a header, with an error code that ZooKeeper clients recognize', () => {
@@ -198,7 +198,7 @@ describe('replies', () => {
       [ErrorCode.OUTCOMEUNKNOWN, -4],
       [-1999, -1],
     ] as const) {
-      expect(replyTo(OpCode.getData, encodeAnswer({ zxid: 3, code, message: 'words' }))).toEqual({
+      expect(replyTo(OpCode.getData, encodeResponse({ zxid: 3, code, message: 'words' }))).toEqual({
         zxid: 3,
         error: expected,
         result: null,
@@ -208,7 +208,7 @@ describe('replies', () => {
 
   test('a failed multi has no error in its header and a code per operation', () => {
     const results = [ErrorCode.OK, ErrorCode.BADVERSION, ErrorCode.RUNTIMEINCONSISTENCY].map((code) => ({ code, result: null }));
-    const response = encodeAnswer({ zxid: 8, code: ErrorCode.BADVERSION, result: { type: 'multi', results } });
+    const response = encodeResponse({ zxid: 8, code: ErrorCode.BADVERSION, result: { type: 'multi', results } });
     expect(replyTo(OpCode.multi, response, Uint8Array.of(1, 5, 2))).toEqual({
       zxid: 8,
       error: 0,
@@ -217,7 +217,7 @@ describe('replies', () => {
   });
 
   test('a multi rejected at admission has only an error code', () => {
-    expect(replyTo(OpCode.multi, encodeAnswer({ zxid: 8, code: ErrorCode.DATATOOLARGE }))).toEqual({ zxid: 8, error: -5, result: null });
+    expect(replyTo(OpCode.multi, encodeResponse({ zxid: 8, code: ErrorCode.DATATOOLARGE }))).toEqual({ zxid: 8, error: -5, result: null });
   });
 
   test.each<[Stat['kind'], Partial<Stat>, number]>([
@@ -227,13 +227,13 @@ describe('replies', () => {
     ['container', {}, 0],
     ['ttl', { ttlMs: 2 ** 40 - 1 }, 0],
   ])('ephemeralOwner of a %s znode is its owning session, if any', (kind, stat, owner) => {
-    const response = encodeAnswer({ zxid: 1, code: 0, result: { type: 'exists', stat: { ...STAT, ...stat, kind } } });
+    const response = encodeResponse({ zxid: 1, code: 0, result: { type: 'exists', stat: { ...STAT, ...stat, kind } } });
     const { result } = replyTo(OpCode.exists, response);
     expect(result?.type === 'exists' && result.stat.ephemeralOwner).toBe(owner);
   });
 
   test("/zookeeper/config is returned in ZooKeeper's format with a matching length", () => {
-    const response = encodeAnswer({ zxid: 1, code: 0, result: { type: 'getData', data: DATA, stat: STAT } });
+    const response = encodeResponse({ zxid: 1, code: 0, result: { type: 'getData', data: DATA, stat: STAT } });
     const { result } = replyTo(OpCode.getData, response, CONFIG_NOTE);
     const data = Uint8Array.from(Buffer.from(`version=${(2 ** 41).toString(16)}`));
     expect(result).toEqual({ type: 'getData', data, stat: { ...WIRE_STAT, dataLength: data.length } });
@@ -251,7 +251,7 @@ test('the items of a frame are delivered in order', () => {
     zxid: 4,
     replica: 1,
   });
-  builder.answer(1, encodeAnswer({ zxid: 5, code: 0 }));
+  builder.answer(1, encodeResponse({ zxid: 5, code: 0 }));
   builder.bookmark(5, new Uint8Array(3));
   builder.pong(2, 6, 100);
   builder.ended(ErrorCode.SESSIONMOVED, 'moved');

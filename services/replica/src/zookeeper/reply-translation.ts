@@ -7,13 +7,13 @@ const ITEM_KEY = (1 << 3) | 2;
 const PACKET_LENGTH_BYTES = 4;
 
 /** The header of an engine response, and the position of its result in the frame. The same object is reused for every response. */
-export type AnswerHead = Pick<AnswerView, 'id' | 'zxid' | 'code' | 'resultField' | 'resultStart' | 'resultEnd'>;
+export type ResponseHead = Pick<AnswerView, 'id' | 'zxid' | 'code' | 'resultField' | 'resultStart' | 'resultEnd'>;
 
 /** Receives the items of an engine frame in order. */
 export interface FrameListener {
   onStarted(started: SessionStarted): void;
   /** Called for each response in the frame. The listener writes the ZooKeeper reply by calling `ReplyTranslation.reply`. */
-  onAnswer(response: AnswerHead): void;
+  onAnswer(response: ResponseHead): void;
   onPong(id: number, zxid: number): void;
   onEnded(code: number): void;
 }
@@ -81,7 +81,7 @@ export class ReplyTranslation {
    * If the reply is too long and `reportsTooLong` is false, the method writes nothing and returns false. An oversized multi or multiRead
    * reply is an exception: it is always replaced with an error reply.
    */
-  reply(xid: number, type: number, response: AnswerHead, note: Uint8Array | null, reportsTooLong = true): boolean {
+  reply(xid: number, type: number, response: ResponseHead, note: Uint8Array | null, reportsTooLong = true): boolean {
     const { writer } = this;
     if (response.code === ErrorCode.LISTTOOLONG && !reportsTooLong) return false;
     const isMulti = type === OpCode.multi || type === OpCode.multiRead;

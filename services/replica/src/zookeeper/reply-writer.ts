@@ -12,7 +12,7 @@ import {
 import type { ZooKeeperConnection } from './connection';
 import { UNDO } from './lock-guard';
 import { ReplySource } from './pending-replies';
-import { ReplyTranslation, type AnswerHead, type FrameListener } from './reply-translation';
+import { ReplyTranslation, type ResponseHead, type FrameListener } from './reply-translation';
 import { runReconfig } from './run-reconfig';
 
 /** Once this much output is buffered, it is flushed immediately instead of after the current input chunk has been processed. */
@@ -55,7 +55,7 @@ export class ReplyWriter implements FrameListener {
     this.writeLocalReplies();
   }
 
-  onAnswer(response: AnswerHead): void {
+  onAnswer(response: ResponseHead): void {
     const { connection } = this;
     const { pending, output } = connection;
     if (connection.isOver) return;
@@ -117,7 +117,7 @@ export class ReplyWriter implements FrameListener {
   }
 
   /** Writes the reply for an engine response. Returns false if the client must be disconnected instead. */
-  private writeAnswer(xid: number, type: number, response: AnswerHead, note: Uint8Array | null): boolean {
+  private writeAnswer(xid: number, type: number, response: ResponseHead, note: Uint8Array | null): boolean {
     const { connection } = this;
     const { code } = response;
     // Clients treat any result except AUTHFAILED as successful authentication.

@@ -31,7 +31,7 @@ export class ZooKeeperFeature implements ReplicaFeature {
     this.frontEnd?.gate.update();
   }
 
-  async answerHttp(path: string): Promise<Reply | null> {
+  async respondToHttp(path: string): Promise<Reply | null> {
     return this.core.configuration.zooKeeper.isOn ? commandReply(path, this.frontEnd?.commands ?? null) : null;
   }
 

@@ -10,16 +10,16 @@ import type { Report } from '../report';
  * be ordered before that write.
  */
 export function checkRealTimeOrder(history: History, report: Report): void {
-  const steps: { readonly at: number; readonly call: Call; readonly isAnswer: boolean }[] = [];
+  const steps: { readonly at: number; readonly call: Call; readonly isResponse: boolean }[] = [];
   for (const call of history.calls) {
-    steps.push({ at: call.position, call, isAnswer: false });
-    if (call.answer !== null) steps.push({ at: call.answer.position, call, isAnswer: true });
+    steps.push({ at: call.position, call, isResponse: false });
+    if (call.answer !== null) steps.push({ at: call.answer.position, call, isResponse: true });
   }
   steps.sort((a, b) => a.at - b.at);
   let floor: { readonly zxid: number; readonly by: Call } | null = null;
   const floorOf = new Map<Call, { readonly zxid: number; readonly by: Call }>();
-  for (const { call, isAnswer } of steps) {
-    if (!isAnswer) {
+  for (const { call, isResponse } of steps) {
+    if (!isResponse) {
       if (floor !== null) floorOf.set(call, floor);
       continue;
     }

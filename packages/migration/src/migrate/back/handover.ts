@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
 import { encodeSnapshot } from '../../writing/snapshot-encoder';
 import { snapshotZxidFor } from '../../writing/directory-listing';
 import type { Fence } from '../../writing/server-directories';
@@ -47,7 +47,7 @@ export async function checkReturn(deps: HandoverDeps, state: ExportedState, read
   await destination.assess(context, clusterId, state.tree.imports, result, signal);
   const startMs = performance.now();
   await assessState(state, deps.capabilities, result, context.terminal, signal);
-  const bytes = await writeSnapshot(deps, state, () => nextTurn());
+  const bytes = await writeSnapshot(deps, state, () => nextTick());
   const pauseMs = Math.round(readMs + performance.now() - startMs);
   const sessions = state.tree.imports.sessions();
   const shortestMs = sessions.reduce((min, { timeoutMs }) => Math.min(min, timeoutMs), Infinity);

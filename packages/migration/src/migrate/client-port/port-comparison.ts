@@ -11,8 +11,8 @@ import { withPortSession } from './port-session';
 const WINDOW_ZNODES = 128;
 const WINDOW_BYTES = 16 * 1024 * 1024;
 const EXAMPLES_MAX = 100;
-const ALL_RIGHTS = 31;
-const OPEN_ACL: readonly Acl[] = [{ rights: ALL_RIGHTS, identity: { scheme: 'world', id: 'anyone' } }];
+const ALL_PERMISSIONS = 31;
+const OPEN_ACL: readonly Acl[] = [{ rights: ALL_PERMISSIONS, identity: { scheme: 'world', id: 'anyone' } }];
 /** Each system keeps its own membership in this znode. */
 const CONFIG_PATH = '/zookeeper/config';
 /** Each server computes the data of these znodes without a transaction. */
@@ -223,7 +223,7 @@ function isSameAcl(inZooKeeper: readonly ZooKeeperAcl[], stored: readonly Acl[])
     inZooKeeper.length === inGrove.length &&
     inGrove.every(({ rights, identity: { scheme, id } }, at) => {
       const entry = inZooKeeper[at];
-      if (entry?.scheme !== scheme || ((entry.rights ^ rights) & ALL_RIGHTS) !== 0) return false;
+      if (entry?.scheme !== scheme || ((entry.rights ^ rights) & ALL_PERMISSIONS) !== 0) return false;
       return entry.id === (isMasked({ identity: entry }) ? id.replace(/:.*/s, ':x') : id);
     })
   );

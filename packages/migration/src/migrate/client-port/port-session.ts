@@ -87,25 +87,25 @@ export async function tryOpeningSession({ addresses, security, timeoutMs }: Port
   }
 }
 
-/** ZooKeeper always answers `srvr`. Grove names itself in the answer, or refuses the word. Rejects if the port stays silent. */
+/** ZooKeeper always answers `srvr`. Grove names itself in the response, or refuses the word. Rejects if the port stays silent. */
 function isGrove(address: Address, { security, timeoutMs }: PortAccess, signal: AbortSignal): Promise<boolean> {
   signal.throwIfAborted();
   const socket = dial({ ...address, tls: security.tls });
   const destroy = (): void => void socket.destroy();
   signal.addEventListener('abort', destroy);
   return new Promise<boolean>((resolve, reject) => {
-    let answer = '';
+    let response = '';
     socket.setTimeout(timeoutMs, () => {
-      if (answer === '') reject(new ConnectionLost(`${formatAddress(address)} does not respond`));
+      if (response === '') reject(new ConnectionLost(`${formatAddress(address)} does not respond`));
       destroy();
     });
     socket.on('data', (piece: Buffer) => {
-      answer += piece.toString('latin1');
-      if (answer.length > SRVR_BYTES_MAX) destroy();
+      response += piece.toString('latin1');
+      if (response.length > SRVR_BYTES_MAX) destroy();
     });
     // Opening the session reports the same error with its cause.
     socket.on('error', () => undefined);
-    socket.on('close', () => resolve(/-grove-|^srvr is not executed/.test(answer)));
+    socket.on('close', () => resolve(/-grove-|^srvr is not executed/.test(response)));
     socket.write('srvr');
   }).finally(() => {
     signal.removeEventListener('abort', destroy);

@@ -6,7 +6,7 @@ import { bytesOfFile } from '../../input/text-file';
 import { json, table } from '../../output/format';
 import { parseJsonFile } from '../../input/json-file';
 import { editPolicy, editRules, withPolicy } from '../../client/policy-edit';
-import { withoutRights } from './access-rules';
+import { withoutPermissions } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
 
 const ANYONE = 'world:anyone';
@@ -119,7 +119,7 @@ function userNamesIn(policy: unknown, file: string): string[] {
 export function closeAccess(context: Context): Promise<void> {
   return editPolicy(context, ({ rules }) => ({
     anonymous: false,
-    rules: withoutRights(rules, { path: '/', who: ANYONE, effect: 'allow', rights: rightNames }),
+    rules: withoutPermissions(rules, { path: '/', who: ANYONE, effect: 'allow', rights: rightNames }),
   }));
 }
 

@@ -19,12 +19,12 @@ interface RulePart {
 
 export function grant(context: Context, path: string, identity: string, text: string): Promise<void> {
   const part = parsePart('allow', path, identity, text);
-  return editRules(context, ({ rules }) => ({ rules: withRights(rules, part) }));
+  return editRules(context, ({ rules }) => ({ rules: withPermissions(rules, part) }));
 }
 
 export async function deny(context: Context, path: string, identity: string, text = 'all'): Promise<void> {
   const part = parsePart('deny', path, identity, text);
-  await editRules(context, ({ rules }) => ({ rules: withRights(rules, part) }));
+  await editRules(context, ({ rules }) => ({ rules: withPermissions(rules, part) }));
   if (context.terminal.showsHints && (await withClient(context, (client) => client.exists(path))) === null)
     context.terminal.hint(`${path} does not exist yet; the denial applies to it from its creation`);
 }
@@ -38,7 +38,7 @@ function ruleRemover(effect: Effect) {
     return editPolicy(context, ({ rules }) => {
       const has = (kind: Effect): boolean =>
         rules.some((rule) => rule.path === path && rule.who === identity && part.rights.some((right) => rule[kind]?.includes(right)));
-      if (has(effect)) return { rules: withoutRights(rules, part) };
+      if (has(effect)) return { rules: withoutPermissions(rules, part) };
       if (effect === 'deny')
         throw new CliError(`no rule at ${path} denies these permissions to ${identity}; list the rules with \`grove access show\``);
       const remedy = has('deny')
@@ -49,14 +49,14 @@ function ruleRemover(effect: Effect) {
   };
 }
 
-function withRights(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
+function withPermissions(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
   const before = rules.find((rule) => rule.path === path && rule.who === who);
   const joined = rightNames.filter((right) => rights.includes(right) || before?.[effect]?.includes(right));
   return [...rules.filter((rule) => rule !== before), { ...before, path, who, [effect]: joined }];
 }
 
 /** Drops a rule that becomes empty. */
-export function withoutRights(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
+export function withoutPermissions(rules: readonly AccessRule[], { path, who, effect, rights }: RulePart): AccessRule[] {
   return rules.flatMap((rule) => {
     if (rule.path !== path || rule.who !== who) return [rule];
     const left = (kind: Effect): RightName[] => (rule[kind] ?? []).filter((right) => kind !== effect || !rights.includes(right));
@@ -94,7 +94,7 @@ export async function removeFromRole(context: Context, name: string, members: re
     const left = isWhole ? [] : [{ name, members: role.members.filter((member) => !members.includes(member)) }];
     return {
       roles: [...roles.filter((each) => each !== role), ...left],
-      rules: kept.reduce(withRights, isWhole ? rules.filter((rule) => !own.has(rule)) : rules),
+      rules: kept.reduce(withPermissions, isWhole ? rules.filter((rule) => !own.has(rule)) : rules),
     };
   });
   for (const { path, who, rights } of kept)

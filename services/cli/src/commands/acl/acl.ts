@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, type GroveClient } from '@grove/typescript';
 import { withClient } from '../../client/session';
-import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
+import { formatAcl, formatPermissions, parseAcl } from '../../input/acl-text';
 import type { Context } from '../../client/context';
 import { requireVisibleSubtree } from '../../client/policy-restriction';
 import { withReader, type AtOption } from '../../client/znode-reader';
@@ -17,7 +17,7 @@ export async function getAcl(context: Context, path: string, options: AtOption &
   const { acl, stat } = await withReader(context, { path, at: options.at, depth: 0 }, (reader) => reader.getAcl(path));
   const { terminal } = context;
   if (context.output === 'json') {
-    const entries = acl.map(({ rights, identity }) => ({ ...identity, rights: formatRights(rights) }));
+    const entries = acl.map(({ rights, identity }) => ({ ...identity, rights: formatPermissions(rights) }));
     terminal.out(json({ path, acl: entries, ...(options.stat === true ? { stat } : {}) }));
     return;
   }

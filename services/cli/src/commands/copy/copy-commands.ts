@@ -5,13 +5,13 @@ import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { homeDirectory } from '../../files/home-directory';
 import type { DirectoryImportOptions } from './import';
-import type { MirrorCommandOptions } from './mirror';
+import type { CopyCommandOptions } from './run-copy';
 import { addZooKeeperOptions, zooKeeperOptionsOf, type Direction } from '../zookeeper-options';
 import { lazily, skipHiddenOption, type Environment, type ToAction } from '../declaration';
 
 const exportDirectory = lazily(async () => (await import('./export.ts')).exportDirectory);
 const importDirectory = lazily(async () => (await import('./import.ts')).importDirectory);
-const mirror = lazily(async () => (await import('./mirror.ts')).mirror);
+const copyWithZooKeeper = lazily(async () => (await import('./run-copy.ts')).copyWithZooKeeper);
 
 const readSecurity = lazily(async () => (await import('../../zookeeper/security.ts')).readSecurity);
 
@@ -87,7 +87,7 @@ Exporting to a directory:
   - An export of / omits /zookeeper, which holds the cluster's own settings.
 ${zooKeeperHelp}`;
 
-interface CopyOptions extends MirrorCommandOptions {
+interface CopyOptions extends CopyCommandOptions {
   readonly force?: boolean;
 }
 
@@ -118,11 +118,11 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
       toAction((context: Context, first: string | undefined, second: string | undefined, options: ImportOptions) =>
         options.from === undefined
           ? runImport(context, first, second, options)
-          : runMirror(context, { direction: 'from', url: options.from, environment }, first, second, options),
+          : runCopy(context, { direction: 'from', url: options.from, environment }, first, second, options),
       ),
     );
   addZooKeeperOptions(importing, 'from', environment);
-  addMirrorOptions(importing, '--from', 'also delete znodes that exist only in the target; for a directory, implies --force');
+  addCopyOptions(importing, '--from', 'also delete znodes that exist only in the target; for a directory, implies --force');
 
   const exporting = program
     .command('export [path] [dir]')
@@ -137,14 +137,14 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
       toAction((context: Context, first: string | undefined, second: string | undefined, options: ExportOptions) =>
         options.to === undefined
           ? runExport(context, first, second, options)
-          : runMirror(context, { direction: 'to', url: options.to, environment }, first, second, options),
+          : runCopy(context, { direction: 'to', url: options.to, environment }, first, second, options),
       ),
     );
   addZooKeeperOptions(exporting, 'to', environment);
-  addMirrorOptions(exporting, '--to', 'with --to: also delete znodes that exist only in the target');
+  addCopyOptions(exporting, '--to', 'with --to: also delete znodes that exist only in the target');
 }
 
-function addMirrorOptions(command: Command, flag: string, deleteHelp: string): void {
+function addCopyOptions(command: Command, flag: string, deleteHelp: string): void {
   command
     .option('--once', `with ${flag}: exit when the target is in sync, instead of following changes`)
     .option('--delete', deleteHelp)
@@ -167,7 +167,7 @@ async function runExport(context: Context, first: string | undefined, second: st
   return exportDirectory(context, path, directory, options);
 }
 
-async function runMirror(
+async function runCopy(
   context: Context,
   { direction, url, environment }: { readonly direction: Direction; readonly url: string; readonly environment: Environment },
   path: string | undefined,
@@ -179,7 +179,7 @@ async function runMirror(
   if (options.dryRun === true || options.expect !== undefined || options.includeVcs === true || options.allowEmpty === true)
     throw usageError('--dry-run, --expect, --allow-empty and --include-vcs apply only to directories');
   const security = await readSecurity(`--${direction}`, zooKeeperOptionsOf(options, direction, environment));
-  return mirror(context, { url, security }, path, stateDirectoryOf(environment), options);
+  return copyWithZooKeeper(context, { url, security }, path, stateDirectoryOf(environment), options);
 }
 
 function stateDirectoryOf({ XDG_STATE_HOME: stateHome }: Environment): string {

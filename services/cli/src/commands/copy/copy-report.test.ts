@@ -1,4 +1,4 @@
-import type { CopyState } from '@grove/migration/mirror/copy-state';
+import type { CopyState } from '@grove/migration/copy/copy-state';
 import { divergenceProblems, stoppedLine } from './copy-report';
 
 function tallyOf(changed: string[], unreadable: string[]): CopyState {

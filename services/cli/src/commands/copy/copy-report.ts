@@ -1,5 +1,5 @@
 /** The messages that describe the result of a copy. `root` is the path of the subtree in the target. */
-import type { CopyState } from '@grove/migration/mirror/copy-state';
+import type { CopyState } from '@grove/migration/copy/copy-state';
 import { absolutePath } from '@grove/subtree';
 import { plural } from '../../output/plural';
 

@@ -1,12 +1,5 @@
 import { ErrorCode, GroveError, connect, type Acl, type GroveClient, type Identity } from '@grove/typescript';
-import {
-  SessionLostError,
-  readDeniedError,
-  type MirrorSide,
-  type OpenSide,
-  type WriteOutcome,
-  type Znode,
-} from '@grove/migration/mirror/side';
+import { SessionLostError, readDeniedError, type CopySide, type OpenSide, type WriteOutcome, type Znode } from '@grove/migration/copy/side';
 import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
 import { withWholeTree } from '../../client/session';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
@@ -41,7 +34,7 @@ export function groveSides(context: Context, root: string): OpenSide {
 }
 
 /** The source or target of a copy, backed by a Grove client. This object owns the client and closes it. */
-export class GroveSide implements MirrorSide {
+export class GroveSide implements CopySide {
   readonly name = 'Grove';
   readonly authOption = '--auth';
   readonly location: string;

@@ -22,12 +22,12 @@ export async function status(context: Context): Promise<number> {
     via: via ?? null,
   }));
   const { terminal } = context;
-  const answers = rows.flatMap(({ endpoint, status: found, via }) => (found === null ? [] : [{ ...found, endpoint, via }]));
+  const responses = rows.flatMap(({ endpoint, status: found, via }) => (found === null ? [] : [{ ...found, endpoint, via }]));
   if (context.output === 'json') terminal.out(json(rows.map(({ endpoint, status: found, error }) => ({ endpoint, status: found, error }))));
-  else if (answers.length > 0) terminal.out(...(terminal.isInteractive ? narrowStatus(answers) : [wideStatus(answers)]));
+  else if (responses.length > 0) terminal.out(...(terminal.isInteractive ? narrowStatus(responses) : [wideStatus(responses)]));
   for (const { label, error } of rows) if (error !== null) terminal.note(colored('red', 'grove:'), ` ${label}: ${error}`);
-  for (const reason of new Set(answers.flatMap(({ notUpReason }) => notUpReason ?? []))) {
-    const ids = answers.filter(({ notUpReason }) => notUpReason === reason).map(({ replica }) => replica);
+  for (const reason of new Set(responses.flatMap(({ notUpReason }) => notUpReason ?? []))) {
+    const ids = responses.filter(({ notUpReason }) => notUpReason === reason).map(({ replica }) => replica);
     terminal.note(colored('red', 'grove:'), ` replica ${ids.join(', ')}: not up: ${reason}`);
   }
   return endpoints.every(({ silence, status: found }) => silence === null && found?.notUpReason === undefined) ? 0 : 1;

@@ -89,7 +89,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
   });
 }
 
-/** Uses an ordinary read, so the answer reveals nothing that is hidden from the caller, such as whether there are omitted changes. */
+/** Uses an ordinary read, so the response reveals nothing that is hidden from the caller, such as whether there are omitted changes. */
 async function isUnreadable(client: GroveClient, path: string): Promise<boolean> {
   try {
     await client.getData(path);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { HistoricalZnode } from '@grove/typescript';
 import { structuredPatch } from 'diff';
 import { counterOf } from '@grove/subtree';
-import { formatAcl, formatRights } from '../../input/acl-text';
+import { formatAcl, formatPermissions } from '../../input/acl-text';
 import { escapeControls, escapeControlsInLine } from '../../output/escape-controls';
 import { jsonData } from '../../output/format';
 import { colored, type Color, type Piece } from '../../output/piece';
@@ -91,7 +91,7 @@ export function znodeJson(znode: Side, withData: boolean): object | null {
   return {
     ...(withData && (znode.noData ? { data: null } : jsonData(znode.data))),
     stat: znode.stat,
-    acl: znode.acl.map(({ rights, identity }) => ({ ...identity, rights: formatRights(rights) })),
+    acl: znode.acl.map(({ rights, identity }) => ({ ...identity, rights: formatPermissions(rights) })),
   };
 }
 

@@ -8,7 +8,7 @@ export async function askInShell(lines: Interface, question: string, interrupted
   let onClose = (): void => undefined;
   lines.on('history', forgetAnswer);
   process.stdin.setRawMode(true);
-  const answer = await new Promise<string | null>((resolve) => {
+  const response = await new Promise<string | null>((resolve) => {
     onClose = () => {
       editor.isOpen = false;
       resolve(null);
@@ -23,5 +23,5 @@ export async function askInShell(lines: Interface, question: string, interrupted
     lines.pause();
     process.stdin.setRawMode(false);
   }
-  return answer;
+  return response;
 }

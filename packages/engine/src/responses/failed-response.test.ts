@@ -34,7 +34,7 @@ test('pipelined refusals keep their own messages', () => {
   const many = { type: 'multiRead', parts: [read, read, read, read] } as const;
   const ids = [create(`/${'n'.repeat(100)}`), many, write(600_001), create('/c')].map((operation) => client.add(operation));
   client.do(read);
-  expect(ids.map((id) => client.answers.find((answer) => answer.id === id)?.message.slice(0, 12))).toEqual([
+  expect(ids.map((id) => client.answers.find((response) => response.id === id)?.message.slice(0, 12))).toEqual([
     'the path has',
     'a multi can ',
     'the data has',

@@ -4,7 +4,7 @@ import type { ZooKeeperState } from '../zookeeper-state';
 import type { FakeLeader } from './fake-leader';
 
 /** Applies changes under the rules of ImportState, and throws if their order breaks one. */
-export class Mirror {
+export class AppliedCopy {
   private readonly znodes = new Map<string, ImportedZnode>();
   private readonly sessions = new Map<bigint, ImportedSession>();
 
@@ -39,7 +39,7 @@ export class Mirror {
     }
   }
 
-  /** Expects both this mirror and its state to equal the leader's state. */
+  /** Expects both this copy and its state to equal the leader's state. */
   expectEqualTo(leader: FakeLeader): void {
     const expected = textOf(leader.znodes.values(), leader.sessions.values());
     expect(textOf(this.znodes.values(), this.sessions.values())).toEqual(expected);
@@ -48,7 +48,7 @@ export class Mirror {
 }
 
 export function expectState(state: ZooKeeperState, leader: FakeLeader): void {
-  new Mirror(state).expectEqualTo(leader);
+  new AppliedCopy(state).expectEqualTo(leader);
 }
 
 /** Returns the error with which an operation rejects. */

@@ -1,7 +1,7 @@
-import { ByteReader, ErrorCode, causeOf, encodeAnswer } from '@grove/wire';
+import { ByteReader, ErrorCode, causeOf, encodeResponse } from '@grove/wire';
 import { mayHaveRemedy, withRemedy } from '../remedies';
 
-export const TOO_MANY_STORED_ANSWERS =
+export const TOO_MANY_STORED_RESPONSES =
   'the responses that clients have not acknowledged use too much memory; wait for responses before sending more writes';
 export const THROTTLED_EARLIER = 'an earlier attempt of this write was throttled, so it was not applied; send it as a new write';
 /** Admission has checked the size of the data, so this is the only cause of DATATOOLARGE when a write is applied. */
@@ -11,8 +11,8 @@ const MULTI_READS_TOO_LARGE = 'the reads of the multi return too much data; read
 const Field = { zxid: 2, message: 4, retryAfterMs: 5 } as const;
 
 /** Encodes the fields of an `Answer` that has no result. */
-export function failedAnswer(zxid: number, code: number, message: string, retryAfterMs: number): Uint8Array {
-  return encodeAnswer({ zxid, code, message, retryAfterMs, cause: causeOf(message) });
+export function failedResponse(zxid: number, code: number, message: string, retryAfterMs: number): Uint8Array {
+  return encodeResponse({ zxid, code, message, retryAfterMs, cause: causeOf(message) });
 }
 
 /** Returns the tree's response to an operation, with the remedy if it failed. The tree's own bytes stay unchanged. */
@@ -28,7 +28,7 @@ export function explained({ code, answer }: { readonly code: number; readonly an
     else reader.skip();
     resultStart = reader.position;
   }
-  const head = failedAnswer(zxid, code, withRemedy(code, message, field), 0);
+  const head = failedResponse(zxid, code, withRemedy(code, message, field), 0);
   const whole = new Uint8Array(head.length + answer.length - resultStart);
   whole.set(head);
   whole.set(answer.subarray(resultStart), head.length);

@@ -1,9 +1,9 @@
 import { DigestSum, ItemHasher } from './digest';
-import { AnswerMemory, StoredAnswers } from './stored-answers';
+import { ResponseMemory, StoredResponses } from './stored-responses';
 
 test('sessions that reuse pooled arrays keep their own responses', () => {
-  const [memory, hasher, sum] = [new AnswerMemory(), new ItemHasher(), new DigestSum()];
-  const sessions = [0, 1, 2].map(() => new StoredAnswers(memory));
+  const [memory, hasher, sum] = [new ResponseMemory(), new ItemHasher(), new DigestSum()];
+  const sessions = [0, 1, 2].map(() => new StoredResponses(memory));
   for (let round = 1; round <= 20; round++) {
     for (const [id, answers] of sessions.entries()) {
       answers.prune(Infinity, sum);

@@ -12,7 +12,7 @@ interface Indexes {
  * Checks that responses reflect only committed, applied state. When a replica responds at a zxid, it must have applied that zxid, and the
  * log block that contains the zxid must be durable on a majority.
  */
-export class AnswerAfterCommit {
+export class ResponseAfterCommit {
   /** The highest zxid verified to be durable on a majority. */
   private durableUpTo = 0;
 

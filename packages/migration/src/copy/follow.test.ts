@@ -300,7 +300,7 @@ describe('reports of catching up', () => {
   });
 });
 
-describe('mirroring', () => {
+describe('following', () => {
   test('copies data, ACLs and kinds, and skips ephemeral znodes and reserved paths', async () => {
     source.create('/a/mine', 'x', 'persistent', bob);
     source.create('/box', '', 'container');

@@ -3,8 +3,8 @@ import { Interrupted, OperatorError } from '../operator-error';
 import { SequenceCounters } from './counters';
 import type { CredentialStore } from './credential-file';
 import { listZnodes } from './list-znodes';
-import { Mirror } from './mirror';
-import { SessionLostError, relativeParentOf, type MirrorSide, type OpenSide } from './side';
+import { Copier } from './copier';
+import { SessionLostError, relativeParentOf, type CopySide, type OpenSide } from './side';
 import { CopyState } from './copy-state';
 import { TargetWriter } from './target-writer';
 import { TemporaryAccess } from './temporary-access';
@@ -134,11 +134,11 @@ class StopRequest {
   }
 }
 
-/** One attempt to mirror the subtree, using one session with the source and one with the target. */
+/** One attempt to copy the subtree, using one session with the source and one with the target. */
 class FollowSession {
-  private source: MirrorSide | null = null;
-  private target: MirrorSide | null = null;
-  private mirror: Mirror | null = null;
+  private source: CopySide | null = null;
+  private target: CopySide | null = null;
+  private copier: Copier | null = null;
   private changed = new Set<string>();
   private counters: SequenceCounters | null = null;
   private lost: SessionLostError | null = null;
@@ -190,7 +190,7 @@ class FollowSession {
       );
     }
     await source.sync();
-    const mirror = (this.mirror = new Mirror({
+    const copier = (this.copier = new Copier({
       source,
       target,
       acl: options.acl,
@@ -198,8 +198,8 @@ class FollowSession {
       counters,
       advance: this.advance,
     }));
-    await mirror.compareAll();
-    if (!canFollow) await this.compareUntilEqual(mirror);
+    await copier.compareAll();
+    if (!canFollow) await this.compareUntilEqual(copier);
     return this.catchUpChanges(source);
   }
 
@@ -223,7 +223,7 @@ class FollowSession {
       if (this.source === null) throw new SessionLostError('closed');
       this.isFollowing = false;
       await Promise.all([this.source.sync(), this.target?.sync()]);
-      await this.mirror?.compareAllAndCheckTarget();
+      await this.copier?.compareAllAndCheckTarget();
       const zxid = await this.catchUpChanges(this.source);
       await this.release();
       return zxid;
@@ -251,7 +251,7 @@ class FollowSession {
     this.options.progress(this.tally, this.isFollowing);
   };
 
-  private async followUntilStopped(source: MirrorSide, caughtUp: (zxid: string) => void): Promise<void> {
+  private async followUntilStopped(source: CopySide, caughtUp: (zxid: string) => void): Promise<void> {
     let reportedAtMs = performance.now();
     let isBehind = false;
     for (;;) {
@@ -286,7 +286,7 @@ class FollowSession {
     clearTimeout(timer);
   }
 
-  private async open(openSide: OpenSide): Promise<MirrorSide> {
+  private async open(openSide: OpenSide): Promise<CopySide> {
     const side = await openSide();
     // If the command was stopped while the session was being opened, close the new session.
     if (this.isClosed) {
@@ -297,7 +297,7 @@ class FollowSession {
   }
 
   /** Syncs with the source, copies all changes that the watch has delivered by then, and returns the zxid of the sync. */
-  private async catchUpChanges(source: MirrorSide): Promise<string> {
+  private async catchUpChanges(source: CopySide): Promise<string> {
     const zxid = await source.sync();
     await this.copyChanges();
     await this.counters?.raise();
@@ -306,13 +306,13 @@ class FollowSession {
     return zxid;
   }
 
-  private async checkRestriction(source: MirrorSide): Promise<void> {
+  private async checkRestriction(source: CopySide): Promise<void> {
     const { skipsHidden, deletes } = this.options;
     // A hidden znode looks deleted, so `deletes` would remove its only readable copy.
     if ((!skipsHidden || deletes) && (await source.isRestricted('reads'))) throw hiddenError(source, deletes);
   }
 
-  private async checkDeletions(source: MirrorSide, target: MirrorSide): Promise<void> {
+  private async checkDeletions(source: CopySide, target: CopySide): Promise<void> {
     const { skipsHidden, checkDeletions } = this.options;
     if (!skipsHidden && (await target.isRestricted('reads'))) throw hiddenError(target, false);
     if (checkDeletions === undefined) return;
@@ -328,21 +328,21 @@ class FollowSession {
   private async copyChanges(): Promise<void> {
     const { changed } = this;
     this.changed = new Set();
-    if (changed.size > 0) await this.mirror?.compare(changed);
+    if (changed.size > 0) await this.copier?.compare(changed);
   }
 
-  private async compareUntilEqual(mirror: Mirror): Promise<void> {
+  private async compareUntilEqual(copier: Copier): Promise<void> {
     const { tally } = this;
     for (let round = 1; round <= ROUNDS_WITHOUT_WATCH; round++) {
       const before = tally.written + tally.deleted;
-      await mirror.compareAll();
+      await copier.compareAll();
       if (tally.written + tally.deleted === before) return;
     }
     this.options.onShortfall('the source changes faster than it can be compared, so the target may be out of date; stop its clients');
   }
 }
 
-function hiddenError({ root, name, authOption }: MirrorSide, deletes: boolean): OperatorError {
+function hiddenError({ root, name, authOption }: CopySide, deletes: boolean): OperatorError {
   return new OperatorError(
     `NOAUTH: the access policy can hide part of ${root} in ${name} from you; authenticate as a superuser with ${authOption}, ` +
       `or pass --skip-hidden${deletes ? ' without --delete' : ''}`,

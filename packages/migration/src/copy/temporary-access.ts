@@ -4,7 +4,7 @@ import { absolutePath, grants, inParallel, isSameIdentity } from '@grove/subtree
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { CredentialStore } from './credential-file';
-import { SessionLostError, deniedError, type MirrorSide } from './side';
+import { SessionLostError, deniedError, type CopySide } from './side';
 
 const ZNODES_AT_A_TIME = 64;
 /** The server replaces this entry with the caller's identities. */
@@ -42,7 +42,7 @@ export class TemporaryAccess {
   }
 
   /** Prepares a new session with the target. The first call also finds the entries that an unfinished run has left. */
-  async attach(target: MirrorSide, advance: () => void): Promise<void> {
+  async attach(target: CopySide, advance: () => void): Promise<void> {
     this.authenticated = null;
     this.location = target.location;
     this.identities = await target.identities();
@@ -63,7 +63,7 @@ export class TemporaryAccess {
    * Returns the ACL to write in place of `acl`. An entry is added only if the caller can remove it again. Otherwise, this method throws
    * unless `acl` itself grants the `needed` permissions.
    */
-  async extend(target: MirrorSide, path: string, acl: readonly Acl[], needed = 0): Promise<readonly Acl[]> {
+  async extend(target: CopySide, path: string, acl: readonly Acl[], needed = 0): Promise<readonly Acl[]> {
     if (this.suffices(acl)) {
       if (this.usesCaller) this.held.delete(path);
       return acl;
@@ -109,7 +109,7 @@ export class TemporaryAccess {
   }
 
   /** Removes all extra entries. Call it only after the copy has finished. */
-  async release(target: MirrorSide, advance: () => void): Promise<void> {
+  async release(target: CopySide, advance: () => void): Promise<void> {
     await inParallel(this.held, ZNODES_AT_A_TIME, async ([path, finalAcl]) => {
       const acl = (await target.read(path))?.acl;
       const isExtended = acl !== undefined && (finalAcl !== null || this.strip(acl).length < acl.length);
@@ -122,7 +122,7 @@ export class TemporaryAccess {
     this.discardIfUnused();
   }
 
-  private async entry(target: MirrorSide): Promise<Acl> {
+  private async entry(target: CopySide): Promise<Acl> {
     if (this.usesCaller) return CALLER_ENTRY;
     if (this.credential === null) {
       const credential = credentialOf(`grove-copy-${randomBytes(4).toString('hex')}:${randomBytes(20).toString('hex')}`);
@@ -135,7 +135,7 @@ export class TemporaryAccess {
   }
 
   /** Walks the target and not the source, because a znode with an entry may have been deleted from the source since. */
-  private async recover(target: MirrorSide, advance: () => void): Promise<void> {
+  private async recover(target: CopySide, advance: () => void): Promise<void> {
     for (let level = ['']; level.length > 0;) {
       const next: string[] = [];
       await inParallel(level, ZNODES_AT_A_TIME, async (path) => {
@@ -158,7 +158,7 @@ export class TemporaryAccess {
  * Asks the policy without changing anything. A child that does not exist has the rules of its parent and no ACL, and the policy is checked
  * before the child's existence.
  */
-async function policyGrantsAdmin(target: MirrorSide, path: string): Promise<boolean> {
+async function policyGrantsAdmin(target: CopySide, path: string): Promise<boolean> {
   return (await target.setAcl(`${path}/grove-copy-${randomBytes(8).toString('hex')}`, openAcl)) !== 'denied';
 }
 

@@ -1,4 +1,4 @@
-import { Witnesses } from './witnesses';
+import { DigestSources } from './digest-sources';
 
 test.each([
   ['two independent replicas', {}, [1, 2], true],
@@ -8,9 +8,9 @@ test.each([
   ['two copies without their source', { 2: 1, 3: 1 }, [2, 3], false],
   ['a replica and both of its copies', { 2: 1, 3: 1 }, [1, 2, 3], true],
 ])('P11: whether %s are a majority of three', (_, sources, agreeing, expected) => {
-  const witnesses = new Witnesses();
-  for (const [replica, source] of Object.entries<number>(sources)) witnesses.setSource(Number(replica), source);
-  expect(witnesses.isMajority(agreeing, [1, 2, 3], [1, 2, 3])).toBe(expected);
+  const digestSources = new DigestSources();
+  for (const [replica, source] of Object.entries<number>(sources)) digestSources.setSource(Number(replica), source);
+  expect(digestSources.isMajority(agreeing, [1, 2, 3], [1, 2, 3])).toBe(expected);
 });
 
 test.each([
@@ -22,7 +22,7 @@ test.each([
   ['a voter and both of its copies', { 2: 1, 3: 1 }, [1, 2], [1, 2, 3], true],
   ['one of two voters and the learner', {}, [1, 2], [1, 3], false],
 ])('P11: whether %s can decide if replica 3 is a learner', (_, sources, voters, agreeing, expected) => {
-  const witnesses = new Witnesses();
-  for (const [replica, source] of Object.entries<number>(sources)) witnesses.setSource(Number(replica), source);
-  expect(witnesses.isMajority(agreeing, voters, [...voters, 3])).toBe(expected);
+  const digestSources = new DigestSources();
+  for (const [replica, source] of Object.entries<number>(sources)) digestSources.setSource(Number(replica), source);
+  expect(digestSources.isMajority(agreeing, voters, [...voters, 3])).toBe(expected);
 });

@@ -9,10 +9,10 @@ test('answers a single read immediately, and batches the responses to several re
     const ids = Array.from({ length: reads }, () => {
       const id = client.add({ type: 'getData', path: '/a', watch: false });
       client.flush();
-      client.answerIfAlone();
+      client.respondIfAlone();
       return id;
     });
-    const answered = (): number => ids.filter((id) => client.answers.some((answer) => answer.id === id)).length;
+    const answered = (): number => ids.filter((id) => client.answers.some((response) => response.id === id)).length;
     const early = answered();
     cluster.clock.run(1);
     expect(answered()).toBe(reads);
@@ -33,11 +33,11 @@ test.each(['leader', 'follower'])('the %s sends a single write immediately, and 
     const ids = Array.from({ length: writes }, () => {
       const id = client.add(create('/a/', '', 'persistent', true));
       client.flush();
-      client.answerIfAlone();
+      client.respondIfAlone();
       return id;
     });
     const isSent = send.mock.calls.length > 0;
-    for (const id of ids) expect(client.answerTo(id).code).toBe(0);
+    for (const id of ids) expect(client.responseTo(id).code).toBe(0);
     return isSent;
   };
   expect([1, 3, 3, 1, 1].map(isSentEarly)).toEqual([true, true, false, false, true]);

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OperatorError, messageOf } from '../operator-error';
 
-/** Keeps the temporary credential of an unfinished copy for the next run. `target` is a `MirrorSide.location`. */
+/** Keeps the temporary credential of an unfinished copy for the next run. `target` is a `CopySide.location`. */
 export interface CredentialStore {
   load(target: string): string | null;
   save(target: string, credential: string): void;

@@ -1,10 +1,10 @@
 import { inParallel } from '@grove/subtree';
-import { readFrom, type MirrorSide } from './side';
+import { readFrom, type CopySide } from './side';
 
 const READS_AT_A_TIME = 64;
 
 /** Returns the number of children of each znode that is not ephemeral, by relative path. */
-export async function listZnodes(role: 'source' | 'target', side: MirrorSide): Promise<Map<string, number>> {
+export async function listZnodes(role: 'source' | 'target', side: CopySide): Promise<Map<string, number>> {
   const found = new Map<string, number>();
   for (let level = ['']; level.length > 0;) {
     const next: string[] = [];

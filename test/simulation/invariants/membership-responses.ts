@@ -18,7 +18,7 @@ const INVARIANT = 'membership answers';
  * - A rejected change never appears, and a change with an unknown outcome appears at most once.
  * - A returned member list matches the configuration at its version, and that version is not older than any version returned earlier.
  */
-export function checkMembershipAnswers(
+export function checkMembershipResponses(
   requests: readonly MembershipRequestRecord[],
   blocks: readonly DurableBlock[],
   initialMemberCount: number,

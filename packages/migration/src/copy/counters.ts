@@ -1,5 +1,5 @@
 import { absolutePath, inParallel } from '@grove/subtree';
-import { COUNTER_MODULUS, relativeParentOf, type MirrorSide } from './side';
+import { COUNTER_MODULUS, relativeParentOf, type CopySide } from './side';
 
 /** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;
@@ -21,8 +21,8 @@ interface Lagging {
 }
 
 export interface SequenceCountersOptions {
-  readonly source: Pick<MirrorSide, 'count' | 'isReserved'>;
-  readonly target: Pick<MirrorSide, 'root' | 'count' | 'isReserved' | 'raise' | 'advance'>;
+  readonly source: Pick<CopySide, 'count' | 'isReserved'>;
+  readonly target: Pick<CopySide, 'root' | 'count' | 'isReserved' | 'raise' | 'advance'>;
   readonly note: (line: string) => void;
   readonly onShortfall: (problem: string) => void;
   /** Called after each comparison and each write. */

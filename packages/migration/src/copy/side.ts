@@ -12,7 +12,7 @@ export interface Znode {
   readonly acl: readonly Acl[];
   /** An opaque value that changes whenever the data or the ACL changes. */
   readonly fingerprint: string;
-  /** The znode's sequence counter: the number of children ever created (see `MirrorSide.count`). */
+  /** The znode's sequence counter: the number of children ever created (see `CopySide.count`). */
   readonly count: number;
   /** Child names. */
   readonly children: readonly string[];
@@ -37,7 +37,7 @@ export class SessionLostError extends Error {}
 export class ReadDeniedError extends OperatorError {}
 
 /** Reads a znode. If that is denied, the error says which side of the copy denied it. */
-export async function readFrom(role: 'source' | 'target', side: MirrorSide, path: string): Promise<Znode | null> {
+export async function readFrom(role: 'source' | 'target', side: CopySide, path: string): Promise<Znode | null> {
   try {
     return await side.read(path);
   } catch (error) {
@@ -50,7 +50,7 @@ export async function readFrom(role: 'source' | 'target', side: MirrorSide, path
  * string. Operations may run concurrently. An operation rejects either with SessionLostError or with an error that is meant to be shown to
  * the user.
  */
-export interface MirrorSide {
+export interface CopySide {
   /** The name of the system (ZooKeeper or Grove), for use in messages. */
   readonly name: string;
   /** The command-line option that supplies credentials for this system, for use in error messages. */
@@ -108,18 +108,18 @@ export interface MirrorSide {
 export const COUNTER_MODULUS = 2 ** 31;
 
 /** Opens a new session with the source or target of a copy. */
-export type OpenSide = () => Promise<MirrorSide>;
+export type OpenSide = () => Promise<CopySide>;
 
 /** `action` is a verb phrase, such as `set the ACL of`. */
-export function deniedError(target: MirrorSide, action: string, path: string): OperatorError {
+export function deniedError(target: CopySide, action: string, path: string): OperatorError {
   return new OperatorError(deniedMessage(target, action, path));
 }
 
-export function readDeniedError(side: MirrorSide, path: string): ReadDeniedError {
+export function readDeniedError(side: CopySide, path: string): ReadDeniedError {
   return new ReadDeniedError(deniedMessage(side, 'read', path));
 }
 
-function deniedMessage({ root, name, authOption }: MirrorSide, action: string, path: string): string {
+function deniedMessage({ root, name, authOption }: CopySide, action: string, path: string): string {
   return (
     `cannot ${action} ${absolutePath(root, path)} in ${name}: NOAUTH (permission denied by an ACL or the access policy). ` +
     `Authenticate to ${name} as a superuser with ${authOption}, and run the command again`

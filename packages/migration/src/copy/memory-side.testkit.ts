@@ -6,7 +6,7 @@ import {
   SessionLostError,
   readDeniedError,
   relativeParentOf,
-  type MirrorSide,
+  type CopySide,
   type OpenSide,
   type WriteOutcome,
   type Znode,
@@ -54,7 +54,7 @@ export class MemoryTree {
   zxid = 0;
   /** Called before each read, with its path. */
   beforeRead: (path: string) => void = () => undefined;
-  /** Called before each write that the mirror makes to this tree. */
+  /** Called before each write that the copier makes to this tree. */
   beforeWrite: (path: string) => void = () => undefined;
   private readonly sessions = new Set<MemorySide>();
 
@@ -136,7 +136,7 @@ function masked({ rights, identity: { scheme, id } }: Acl): Acl {
   return { rights, identity: { scheme, id: scheme === 'digest' ? id.replace(/:[^:]*$/, ':x') : id } };
 }
 
-class MemorySide implements MirrorSide {
+class MemorySide implements CopySide {
   readonly name = 'the tree';
   readonly authOption = '--auth';
   readonly root = '/app';

@@ -1,7 +1,7 @@
 import { ErrorCode, GroveError, Right, type Acl } from '@grove/typescript';
 import { commonAcl, isSameAcl, isSameData } from '@grove/subtree';
 import { OperatorError } from '../operator-error';
-import { deniedError, readFrom, relativeParentOf, type MirrorSide, type WriteOutcome, type Znode } from './side';
+import { deniedError, readFrom, relativeParentOf, type CopySide, type WriteOutcome, type Znode } from './side';
 import type { TemporaryAccess } from './temporary-access';
 
 /** The result of a write that the target has permitted. */
@@ -22,7 +22,7 @@ export class TargetWriter {
   private readonly unlocking = new Map<string, Promise<void>>();
 
   constructor(
-    private readonly side: MirrorSide,
+    private readonly side: CopySide,
     private readonly access: TemporaryAccess,
   ) {}
 

@@ -6,7 +6,7 @@ import { OperatorError } from '../operator-error';
 import type { ZooKeeperAddress, ZooKeeperSecurity } from '../zookeeper-client/access';
 import { authenticate } from '../zookeeper-client/authenticate';
 import { ConnectionLost, UntrustedServer, ZooKeeperConnection, type ZooKeeperReply } from '../zookeeper-client/connection';
-import { ReadDeniedError, SessionLostError, type MirrorSide, type OpenSide, type WriteOutcome, type Znode } from './side';
+import { ReadDeniedError, SessionLostError, type CopySide, type OpenSide, type WriteOutcome, type Znode } from './side';
 
 const OPEN_TIMEOUT_MS = 5_000;
 const PAUSE_MS = 200;
@@ -86,7 +86,7 @@ interface EnsembleState {
   seen(zxid: number): void;
 }
 
-class ZooKeeperSide implements MirrorSide {
+class ZooKeeperSide implements CopySide {
   readonly name = 'ZooKeeper';
   readonly authOption: string;
   readonly location: string;

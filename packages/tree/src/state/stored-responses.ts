@@ -14,7 +14,7 @@ const EMPTY = new Int32Array(0);
 const SPARE_WORDS_MAX = 16 * 1024;
 
 /** Hashes one stored response for inclusion in the state checksum. */
-export function hashAnswer(
+export function hashResponse(
   hasher: ItemHasher,
   sessionId: number,
   sequence: number,
@@ -35,7 +35,7 @@ export function hashAnswer(
  * Tracks the memory used by the stored responses of all sessions, and pools the arrays that hold them. The pool keeps one spare array of
  * each length. Pooling helps when a client writes in batches, because that client's array grows and shrinks with every batch.
  */
-export class AnswerMemory {
+export class ResponseMemory {
   /** Total size of the stored responses. */
   bytes = 0;
   private readonly spares = new Map<number, Int32Array | null>();
@@ -52,12 +52,12 @@ export class AnswerMemory {
   }
 }
 
-export class StoredAnswers {
+export class StoredResponses {
   /** Sequence number of the oldest stored response. */
   firstSequence = 1;
   count = 0;
 
-  constructor(private readonly all: AnswerMemory) {}
+  constructor(private readonly all: ResponseMemory) {}
 
   private words: Int32Array = EMPTY;
   private head = 0;
@@ -78,7 +78,7 @@ export class StoredAnswers {
     const sequence = this.firstSequence + this.count;
     const needed = HEADER_WORDS + ((byteLength + 3) >>> 2);
     this.reserve(needed);
-    hashAnswer(hasher, sessionId, sequence, code, source, byteLength);
+    hashResponse(hasher, sessionId, sequence, code, source, byteLength);
     sum.add(hasher.low, hasher.high);
     const at = this.tail;
     const words = this.words;
@@ -156,7 +156,7 @@ export class StoredAnswers {
       const byteLength = words[at] ?? 0;
       const end = at + HEADER_WORDS + ((byteLength + 3) >>> 2);
       if (end > this.tail) return false;
-      hashAnswer(hasher, sessionId, this.firstSequence + n, words[at + 1] ?? 0, words, byteLength, at + HEADER_WORDS);
+      hashResponse(hasher, sessionId, this.firstSequence + n, words[at + 1] ?? 0, words, byteLength, at + HEADER_WORDS);
       if (hasher.low !== words[at + 2] || hasher.high !== words[at + 3]) return false;
       sum.add(hasher.low, hasher.high);
       at = end;

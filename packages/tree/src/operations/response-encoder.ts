@@ -29,7 +29,7 @@ const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 /** Up to this many bytes, copying words in a loop is faster than using `subarray` and `set`. */
 const WORDWISE_BYTES_MAX = 240;
 
-export class AnswerEncoder {
+export class ResponseEncoder {
   length = 0;
   /** Size of the response's error message field, or 0 if it has none. */
   messageBytes = 0;

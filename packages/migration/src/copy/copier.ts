@@ -3,7 +3,7 @@ import { absolutePath, isSameAcl, isSameData } from '@grove/subtree';
 import { isMasked } from '@grove/wire';
 import { OperatorError } from '../operator-error';
 import type { SequenceCounters } from './counters';
-import { ReadDeniedError, readFrom, relativeParentOf, type MirrorSide, type WriteOutcome, type Znode } from './side';
+import { ReadDeniedError, readFrom, relativeParentOf, type CopySide, type WriteOutcome, type Znode } from './side';
 import type { CopyState } from './copy-state';
 import type { TargetWriter } from './target-writer';
 
@@ -15,8 +15,8 @@ const BYTES_IN_FLIGHT_MAX = 64 * 1024 * 1024;
 const TRIES = 20;
 const STOP_CLIENT = 'Stop that client, and run the command again';
 
-export interface MirrorOptions {
-  readonly source: MirrorSide;
+export interface CopierOptions {
+  readonly source: CopySide;
   readonly target: TargetWriter;
   /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl: readonly Acl[] | null;
@@ -46,7 +46,7 @@ interface Task {
  * written. If a znode changes in the source in the meantime, the watch triggers another comparison, so the znode's final state is always
  * copied.
  */
-export class Mirror {
+export class Copier {
   /**
    * The size of the largest recently read znode, in bytes. The value decays with each read. It is used to limit the number of znodes that
    * are copied concurrently.
@@ -57,7 +57,7 @@ export class Mirror {
   private hasCompared = false;
   private checksTarget = false;
 
-  constructor(private readonly options: MirrorOptions) {}
+  constructor(private readonly options: CopierOptions) {}
 
   /** Compares the whole subtree, parents before children. */
   async compareAll(): Promise<void> {

@@ -15,7 +15,7 @@ const documents = new WeakMap<PolicyView, PolicyDocument>();
  * A caller's permissions at the start of a query on the disk history. The query runs outside the engine with a copy of them, so each of
  * its results may be sent only while `isCurrent` returns true.
  */
-export class QueryRights {
+export class QueryPermissions {
   readonly view: QueryView;
   private readonly principal: Principal;
   private readonly rules: string;

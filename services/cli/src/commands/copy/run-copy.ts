@@ -1,9 +1,9 @@
 import type { Acl } from '@grove/typescript';
-import { credentialFiles } from '@grove/migration/mirror/credential-file';
-import { follow } from '@grove/migration/mirror/follow';
-import type { OpenSide } from '@grove/migration/mirror/side';
-import type { CopyState } from '@grove/migration/mirror/copy-state';
-import { zooKeeperSides } from '@grove/migration/mirror/zookeeper-side';
+import { credentialFiles } from '@grove/migration/copy/credential-file';
+import { follow } from '@grove/migration/copy/follow';
+import type { OpenSide } from '@grove/migration/copy/side';
+import type { CopyState } from '@grove/migration/copy/copy-state';
+import { zooKeeperSides } from '@grove/migration/copy/zookeeper-side';
 import type { ZooKeeperSecurity } from '@grove/migration/zookeeper-client/access';
 import { absolutePath } from '@grove/subtree';
 import { parseAcl } from '../../input/acl-text';
@@ -20,7 +20,7 @@ import { refuseBulkDeletion } from './bulk-deletion';
 import { divergenceProblems, notCopied, summaryNotes, stoppedLine, summary } from './copy-report';
 import { groveSides } from './grove-side';
 
-export interface MirrorCommandOptions {
+export interface CopyCommandOptions {
   readonly once?: boolean;
   readonly delete?: boolean;
   readonly allowBulkDelete?: boolean;
@@ -41,12 +41,12 @@ const RESET_WARNING =
 const MIGRATE_HINT = '. To replace a ZooKeeper ensemble and keep them, use `grove migrate`';
 
 /** Copies a subtree between ZooKeeper and Grove and follows its changes. `stateDirectory` holds the credential of an unfinished copy. */
-export async function mirror(
+export async function copyWithZooKeeper(
   context: Context,
   { url, security }: ZooKeeperEnd,
   grovePath: string | undefined,
   stateDirectory: string,
-  options: MirrorCommandOptions,
+  options: CopyCommandOptions,
 ): Promise<void> {
   const { terminal } = context;
   const address = parseZooKeeperAddress(url);
