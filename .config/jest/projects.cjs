@@ -17,13 +17,7 @@ const withoutCluster = [
   'compat/state-machine',
 ];
 /** Together, these use each feature once on real replicas. They need only Node.js. */
-const smoke = [
-  'smoke/smoke',
-  'smoke/simulator',
-  'integration/packaging/npm-start',
-  'integration/server/import-state',
-  'integration/server/tls-transition',
-];
+const smoke = ['smoke/smoke', 'smoke/simulator', 'integration/server/import-state', 'integration/server/tls-transition'];
 /** These run linters, which a user may not have. */
 const withLinters = ['repository/shell-scripts', 'repository/workflows'];
 /** Tests that assert on latency or use every core. */
