@@ -7,7 +7,7 @@ import { describeViolation } from './summary';
 
 /**
  * Number of seeds that CI runs. The range is fixed, so that a commit does not fail for a known, rare violation.
- * Use `npm run simulate` to run more seeds. Seeds run as compiled code in separate processes, which is several times faster
+ * Use `npm run simulate` to run more seeds. Seeds run in separate processes, which is several times faster
  * than running them in Jest's sandbox.
  */
 const SEEDS = 60;

@@ -15,7 +15,7 @@ import { isWrite, operationTypeOf, type RequestView, type SessionResponseBuilder
 import type { Context } from '@grove/engine/internal/context';
 
 /**
- * This file patches deliberate bugs into the compiled modules, to verify that the simulation detects them. The bugs affect session features
+ * This file patches deliberate bugs into the loaded modules, to verify that the simulation detects them. The bugs affect session features
  * other than plain reads and writes.
  */
 
