@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { parse } from 'acorn';
 import { simple as walk } from 'acorn-walk';
 import { build, transform } from 'esbuild';
-import { buildStamp } from '../build-state.cjs';
+import { buildStamp } from './build-state.cjs';
 import { buildPage } from './page.mjs';
 import { repositoryRoot } from './setup.mjs';
 

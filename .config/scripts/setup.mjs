@@ -9,7 +9,7 @@ import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureGenerated } from '../../packages/wire/generator/ensure-generated.cjs';
-import { changedSinceBuild } from '../build-state.cjs';
+import { changedSinceBuild } from './build-state.cjs';
 
 export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { changedSinceBuild } from '../../.config/build-state.cjs';
+import { changedSinceBuild } from '../../.config/scripts/build-state.cjs';
 import { repositoryRoot } from './repository';
 
 /**

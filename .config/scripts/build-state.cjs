@@ -3,7 +3,7 @@
 const { globSync, statSync } = require('node:fs');
 const { join } = require('node:path');
 
-const root = join(__dirname, '..');
+const root = join(__dirname, '..', '..');
 const INPUTS = ['{packages,services}/*/{src,page}/**', '.config/scripts/{bundle,page}.mjs', 'package{,-lock}.json', 'tsconfig.json'];
 const ONLY_FOR_TESTS = /[.]test(kit)?[.]ts$|[\\/]testing([\\/]|$)/;
 
