@@ -5,20 +5,9 @@ import { createServer as createTlsServer } from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import { withCluster } from '../cluster/with-cluster';
-
-/* eslint-disable @typescript-eslint/no-require-imports -- the replica's test kits are not built */
-const { TestAuthority, writeTempFiles } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => {
-    readonly cert: Buffer;
-    issue(subject: string, ca: Buffer, validity: object, hosts: string[]): { readonly cert: Buffer; readonly key: Buffer };
-  };
-  writeTempFiles: (contents: Record<string, Buffer>) => { file(name: string): string; remove(): void };
-};
-const { TestSigner } = require('@grove/replica/testing/signer.testkit') as {
-  TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
-};
-/* eslint-enable @typescript-eslint/no-require-imports */
 
 async function listen(server: Server): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -1,14 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-interface Authority {
-  readonly cert: Buffer;
-  issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
-}
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => Authority;
-};
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 
 /** The paths of PEM files. */
 export interface CertificateFiles {

@@ -7,19 +7,7 @@ import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiServerAddress, type StatefulSet } from '@grove/replica/internal/configuration/stateful-set';
-
-interface Issued {
-  readonly cert: Buffer;
-  readonly key: Buffer;
-}
-interface Authority {
-  readonly cert: Buffer;
-  issue(subject: string, ca: Buffer, validity: object, hosts: readonly string[]): Issued;
-}
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => Authority;
-};
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 
 /**
  * How the fake API server responds: normally, never, by resetting the connection, with 403, with 500, with a non-JSON body, with another

@@ -1,19 +1,10 @@
-import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
 import { ClientAddresses } from '@grove/replica/internal/kubernetes/client-address';
 import { MembershipReconciler } from '@grove/replica/internal/kubernetes/membership-reconciler';
 import { PodVolume } from '@grove/replica/internal/kubernetes/pod-volume';
 import type { Membership, MembershipChange } from '@grove/wire';
+import { FakeEngine } from '@grove/replica/testing/fake-engine.testkit';
 import { until } from '../cluster/until';
 import { KubernetesApi } from './kubernetes-api';
-
-interface FakeEngine extends EngineApi {
-  lineage: EngineApi['lineage'];
-  state: EngineStatus;
-  membership: SessionResult<Membership>;
-  readonly membershipCalls: { readonly change: MembershipChange | null }[];
-}
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { FakeEngine } = require('@grove/replica/testing/fake-engine.testkit') as { FakeEngine: new () => FakeEngine };
 
 const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Membership['members'][number] => ({
   replica,

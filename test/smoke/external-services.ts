@@ -4,17 +4,10 @@ import { createServer, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { TestSigner } from '@grove/replica/testing/signer.testkit';
+import { FakeS3 } from '@grove/backup/internal/continuous/storage/fake-s3.testkit';
 import { S3Server } from '../cluster/s3-server';
 import type { CertificateFiles } from '../cluster/test-certificates';
-
-/* eslint-disable @typescript-eslint/no-require-imports -- the test kits are not compiled */
-const { TestSigner } = require('@grove/replica/testing/signer.testkit') as {
-  TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
-};
-const { FakeS3 } = require('@grove/backup/internal/continuous/storage/fake-s3.testkit') as {
-  FakeS3: { start(): Promise<{ readonly endpoint: string; accessKey: string; close(): void }> };
-};
-/* eslint-enable @typescript-eslint/no-require-imports */
 
 /** A token issuer behind an HTTPS proxy, a trace collector and an S3 bucket, all on loopback and in the test's process. */
 export interface ExternalServices {

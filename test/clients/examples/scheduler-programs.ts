@@ -41,7 +41,7 @@ function compile(file: string, args: readonly string[], cwd: string): void {
 
 function typeScript(): Build {
   const script = join(OUTPUT, 'scheduler.cjs');
-  const options = ['--bundle', '--platform=node', '--target=node26', '--packages=external', `--outfile=${script}`];
+  const options = ['--bundle', '--platform=node', '--target=node26', '--external:@grpc/grpc-js', `--outfile=${script}`];
   compile(
     join(repositoryRoot, 'node_modules', '.bin', 'esbuild'),
     ['packages/typescript/examples/scheduler.ts', ...options],

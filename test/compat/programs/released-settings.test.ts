@@ -1,6 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import * as replicaNow from '@grove/replica';
 import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { ReleasedFile, releasedProgram } from '../release';
 
 type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
@@ -68,8 +69,6 @@ const REQUIRES: Readonly<Record<string, readonly string[]>> = {
 const isIndependent = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().includes(flag);
 const variableOf = (flag: string): string => `GROVE_${flag.toUpperCase().replaceAll('-', '_')}`;
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority, writeTempFiles } = require('@grove/replica/testing/certificates.testkit') as Certificates;
 const authority = new TestAuthority('CN=authority');
 const { cert, key } = authority.issue('CN=replica');
 const keys = Buffer.from(JSON.stringify({ keys: [createPublicKey(key).export({ format: 'jwk' })] }));
@@ -77,13 +76,6 @@ const keys = Buffer.from(JSON.stringify({ keys: [createPublicKey(key).export({ f
 const keytab = Buffer.from([5, 2, 0, 0, 0, 0, 0, 0]);
 const files = writeTempFiles({ cert, key, ca: authority.cert, keys, keytab });
 afterAll(() => files.remove());
-
-type FileName = 'cert' | 'key' | 'ca' | 'keys' | 'keytab';
-
-interface Certificates {
-  readonly TestAuthority: new (subject: string) => { readonly cert: Buffer; issue(subject: string): Record<'cert' | 'key', Buffer> };
-  readonly writeTempFiles: (contents: Record<FileName, Buffer>) => { file(name: FileName): string; remove(): void };
-}
 
 interface Setting {
   readonly flag: string;

@@ -1,16 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 import { RunningConsole, callConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => {
-    readonly cert: Buffer;
-    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
-  };
-};
 
 test('the console connects over TLS with the certificate and password from its command line', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'grove-console-'));

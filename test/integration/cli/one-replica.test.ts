@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { connect, status } from '@grove/typescript';
 import type { Command } from 'commander';
 import { describeProgram, run } from '@grove/cli/internal/program';
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { startMisaddressed } from '../../cluster/misaddressed-cluster';
 import { freePorts } from '../../cluster/ports';
@@ -11,14 +12,6 @@ import { newDataDirectory } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => {
-    readonly cert: Buffer;
-    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
-  };
-};
 
 const WAIT_MS = 30_000;
 const MINUTES = 60_000;

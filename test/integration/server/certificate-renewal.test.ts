@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { connect, type ConnectOptions, type GroveClient } from '@grove/typescript';
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -11,14 +12,6 @@ interface Issued {
   readonly cert: Buffer;
   readonly key: Buffer;
 }
-interface Authority {
-  readonly cert: Buffer;
-  issue(subject: string, ca?: Buffer, validity?: { readonly until?: Date }): Issued;
-}
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => Authority;
-};
 
 const ids = [1, 2, 3];
 const sides = ['client', 'peer'] as const;
@@ -50,7 +43,7 @@ class CertificateDirectories {
    * Writes a replica's certificate files. For replica 3, replaces the files one at a time, as tools on an ordinary host do. For the other
    * replicas, switches a symlink to a new directory, as Kubernetes does.
    */
-  async write(id: number, side: Side, issued: Issued, authorities: readonly Authority[]): Promise<void> {
+  async write(id: number, side: Side, issued: Issued, authorities: readonly TestAuthority[]): Promise<void> {
     const directory = join(this.root, `${side}-${id}`);
     const contents = { 'tls.crt': issued.cert, 'tls.key': issued.key, 'ca.crt': Buffer.concat(authorities.map(({ cert }) => cert)) };
     const isFirst = !existsSync(directory);
@@ -164,7 +157,7 @@ describe('certificate renewal', () => {
   afterEach(() => directories.remove());
 
   test('no request fails while all certificates and then the CAs are rotated under load', async () => {
-    const newAuthorities = (name: string): Record<Side, Authority> => ({
+    const newAuthorities = (name: string): Record<Side, TestAuthority> => ({
       client: new TestAuthority(`CN=${name} clients`),
       peer: new TestAuthority(`CN=${name} peers`),
     });
@@ -224,7 +217,7 @@ describe('certificate renewal', () => {
         await untilReported(60);
 
         const young = next.client.issue('CN=user');
-        await expect(connect({ ...options(1), tls: { ca, ...young }, connectTimeoutMs: 2_000 })).rejects.toThrow();
+        await expect(connect({ ...options(1), tls: { ...young, ca }, connectTimeoutMs: 2_000 })).rejects.toThrow();
         await renew('third', old, [old, next], 70);
         await isShown('third');
         // From here on, new clients use certificates from the new CA.

@@ -7,6 +7,7 @@ import { createFileRegistry, fromBinary, type DescService, type FileRegistry } f
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, createClient } from '@connectrpc/connect';
 import { createConnectTransport, createGrpcWebTransport } from '@connectrpc/connect-node';
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
@@ -14,14 +15,6 @@ import { shareCluster, withCluster } from '../../cluster/with-cluster';
 import { readExamples } from '../../docs/examples';
 
 const withReplica = shareCluster({ name: 'json-calls', replicas: 1 });
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kit is excluded from the build
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => {
-    readonly cert: Buffer;
-    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
-  };
-};
 
 const run = promisify(execFile);
 const hasCurl = spawnSync('curl', ['--version']).status === 0;

@@ -3,20 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
+import { TestAuthority } from '@grove/replica/testing/certificates.testkit';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove, type CommandResult } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { readExamples } from '../../docs/examples';
 import { exchange, plain, portOf } from './plaintext-probes';
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kit is excluded from the build
-const { TestAuthority } = require('@grove/replica/testing/certificates.testkit') as {
-  TestAuthority: new (subject: string) => {
-    readonly cert: Buffer;
-    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
-  };
-};
 
 interface Answer {
   readonly status: number;

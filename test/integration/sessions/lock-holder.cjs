@@ -2,6 +2,7 @@
 // it appends a line to FILE with the time at which the check began, and the state.
 // Usage: node lock-holder.cjs ENDPOINTS FILE
 const { appendFileSync } = require('node:fs');
+require('../../../.config/register.cjs');
 const { connect } = require('@grove/typescript');
 
 async function main([endpoints = '', file = '']) {

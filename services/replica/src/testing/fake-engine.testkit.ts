@@ -57,7 +57,7 @@ export class FakeStream implements SessionStream {
 export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
   readonly dataDirProgress = null;
-  readonly lineage = null;
+  lineage: EngineApi['lineage'] = null;
   readonly clusterIdentity = undefined;
   peerStatusOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
   readonly streams: FakeStream[] = [];
