@@ -103,7 +103,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['{packages,services}/**'],
+    files: ['{packages,services}/**/*.{ts,tsx}'],
     ignores: ['**/*.test.ts', '**/*.testkit.ts', '**/testing/**'],
     rules: {
       '@typescript-eslint/no-restricted-imports': [

@@ -2,7 +2,8 @@ import type * as Connection from './connection';
 
 /** Replace the Preact hooks with an empty mock, because these tests render no components. */
 jest.mock('preact/hooks', () => ({}));
-const { recordConsoleResponse, recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } = jest.requireActual<typeof Connection>('./connection');
+const { recordConsoleResponse, recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } =
+  jest.requireActual<typeof Connection>('./connection');
 
 beforeEach(() => {
   jest.useFakeTimers();

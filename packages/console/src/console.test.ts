@@ -19,7 +19,10 @@ async function fakeReplica(respond: Respond): Promise<FakeReplica> {
   return replica;
 }
 
-async function consoleFor(replicas: readonly FakeReplica[], options: Partial<Console.ConsoleOptions> = {}): Promise<Console.RunningConsole> {
+async function consoleFor(
+  replicas: readonly FakeReplica[],
+  options: Partial<Console.ConsoleOptions> = {},
+): Promise<Console.RunningConsole> {
   const started = await startConsole({ port: 0, endpoints: replicas.map(({ endpoint }) => endpoint), ...options });
   open.unshift({ stop: () => started.close() });
   return started;

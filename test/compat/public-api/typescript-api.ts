@@ -1,11 +1,5 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-
-/** The packages whose exports make up the installable package. */
-const ENTRY_PACKAGES = ['client', 'recipes', 'local-cluster'];
-/** The exports of the local cluster's package that the installable package includes. */
-const LOCAL_EXPORTS = /^(startCluster|startReplica|StartError|ClusterOptions|LocalCluster|LocalReplica|ReplicaOptions)$/;
 
 /** One step from a type to a part of it, such as `.name`, and the type of that part. */
 type Step = readonly [step: string, type: ts.Type];
@@ -24,25 +18,20 @@ export class TypeScriptApi {
   private readonly exports = new Map<string, ts.Type>();
 
   constructor(checkout: string) {
-    const source = (name: string): string => join(checkout, 'packages', name, 'src', 'index.ts');
-    const program = ts.createProgram(ENTRY_PACKAGES.map(source), {
+    const entry = join(checkout, '.config', 'scripts', 'library', 'grove.ts');
+    const program = ts.createProgram([entry], {
       target: ts.ScriptTarget.ES2022,
       lib: ['lib.es2022.d.ts'],
-      module: ts.ModuleKind.Node16,
+      module: ts.ModuleKind.Preserve,
       strict: true,
       types: ['node'],
       typeRoots: [join(checkout, 'node_modules', '@types')],
-      paths: Object.fromEntries(readdirSync(join(checkout, 'packages')).map((name) => [`@grove/${name}`, [source(name)]])),
     });
     this.checker = program.getTypeChecker();
-    for (const name of ENTRY_PACKAGES) {
-      const file = program.getSourceFile(source(name));
-      const module = file && this.checker.getSymbolAtLocation(file);
-      if (module === undefined) throw new Error(`${source(name)} is not a module`);
-      for (const symbol of this.checker.getExportsOfModule(module)) {
-        if (name !== 'local-cluster' || LOCAL_EXPORTS.test(symbol.name)) this.addExport(symbol);
-      }
-    }
+    const file = program.getSourceFile(entry);
+    const module = file && this.checker.getSymbolAtLocation(file);
+    if (module === undefined) throw new Error(`${entry} is not a module`);
+    for (const symbol of this.checker.getExportsOfModule(module)) this.addExport(symbol);
   }
 
   /** Returns all members, sorted. The members of a named type appear once: under its export, or else where it is first reachable. */

@@ -1,4 +1,4 @@
-"""The names and the order of lock nodes. `packages/recipes/src/lock-rules/cases.json` holds all of Grove's clients to them."""
+"""The names and the order of lock nodes, tested against `packages/recipes/src/lock-rules/cases.json`."""
 
 import re
 from collections.abc import Sequence
