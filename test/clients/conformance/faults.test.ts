@@ -188,7 +188,7 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
     expect(workload.violations).toEqual([]);
     expect(resource.grantsOutOfOrder).toEqual([]);
     const expected = upTo(workload.written.length);
-    expect([...workload.written].sort((a, b) => a - b)).toEqual(expected);
+    expect(workload.written.toSorted((a, b) => a - b)).toEqual(expected);
     expect(await admin.getData(COUNTER, { consistency: 'linearizable' })).toMatchObject({ stat: { version: expected.length } });
     for (const [name, sequence] of sequences) {
       await reach(`the ${name} watcher has caught up`, () => sequence().length >= expected.length);

@@ -37,7 +37,7 @@ function isSocket(link: string): boolean {
 }
 
 function median(values: readonly number[]): number {
-  return [...values].sort((one, other) => one - other)[Math.floor(values.length / 2)] ?? NaN;
+  return values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? NaN;
 }
 
 // The memory of Go's race detector is several times the client's, and grows while the client's stays level.

@@ -65,7 +65,7 @@ for (const program of programs) {
 
     const elect = (path: string): Pending<Lock> => client.open('lock', { path, kind: 'leader', data: 'grove' });
     const children = async (path: string): Promise<string[]> =>
-      [...(await client.call('getChildren', { path, linearizable: true })).children].sort();
+      (await client.call('getChildren', { path, linearizable: true })).children.toSorted();
 
     /** Waits until the path has `count` lock nodes, and then gives their owners time to take the lock by mistake. */
     async function queued(path: string, count: number): Promise<void> {

@@ -34,7 +34,7 @@ test('multiRead, submit, ephemerals and quotas are relative to the chroot, and n
     client.submit('create', create, (response) => resolve(response.result()));
   });
   expect(submitted).toMatchObject({ path: '/s' });
-  expect([...(await root.getChildren('/outer/app')).children].sort()).toEqual(['0000000001', 'a', 's']);
+  expect((await root.getChildren('/outer/app')).children.toSorted()).toEqual(['0000000001', 'a', 's']);
 
   const sibling = { type: 'create', path: '/outer/apple', data: '', kind: 'ephemeral', sequential: false } as const;
   await api.writeOnce(address, sibling, { session: client.credentials });

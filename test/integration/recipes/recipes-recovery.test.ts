@@ -98,8 +98,8 @@ test('a waiting call reports a rejected password function, and close ends it', a
 test('a member of a double barrier that has finished waits for the others in a new session', async () => {
   await using first = await open();
   await using second = await open();
-  let finish = (): void => undefined;
-  const slow = second.doubleBarrier('/open/double', 2, () => new Promise<void>((resolve) => (finish = resolve)));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
+  const slow = second.doubleBarrier('/open/double', 2, () => finished);
   let hasWorked = false;
   const quick = first.doubleBarrier('/open/double', 2, () => (hasWorked = true));
   await until('one member has left', WAIT_MS, async () => hasWorked && (await admin.exists('/open/double'))?.numChildren === 1);

@@ -175,8 +175,8 @@ describe('with the cluster up', () => {
     ['signal', 'stop'],
   ])("a double barrier's wait for the other members honours %s", async (option, expected) => {
     const stopping = new AbortController();
-    let finish = work;
-    const slow = grove.doubleBarrier(`/leave-${option}`, 2, () => new Promise<void>((resolve) => (finish = resolve)));
+    const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
+    const slow = grove.doubleBarrier(`/leave-${option}`, 2, () => finished);
     const options = option === 'signal' ? { signal: stopping.signal } : { timeoutMs: 1_000 };
     const outcome = await outcomeOf(grove.doubleBarrier(`/leave-${option}`, 2, () => stopping.abort(new Error('stop')), options));
     finish();

@@ -132,7 +132,10 @@ export class LockRun {
       terminateSession: async (sessionId, force) => {
         const result = await operator.call<{ readonly ok: boolean }>(
           random.pick(cluster.replicas),
-          (engine, done) => void engine.terminateSession(sessionId, force, done),
+          (engine, done) => {
+            engine.terminateSession(sessionId, force, done);
+            return undefined;
+          },
           CALL_TIMEOUT_MS,
         );
         if (result?.ok !== true) throw new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', 'the session may still exist');

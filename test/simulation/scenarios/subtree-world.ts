@@ -72,7 +72,7 @@ export class SubtreeWorld {
         { type: 'getChildren', path: parent || '/', watch: false, withData: true, withStat: true },
         SUPERUSER,
       );
-      for (const { name, data: view, noData, stat } of result?.type === 'getChildren' ? [...(result.entries ?? [])].reverse() : []) {
+      for (const { name, data: view, noData, stat } of result?.type === 'getChildren' ? (result.entries ?? []).toReversed() : []) {
         const path = `${parent}/${name}`;
         const found = this.execute({ type: 'getAcl', path }, SUPERUSER).result;
         if (path === '/zookeeper' || stat === null || found?.type !== 'getAcl') continue;

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
-import { FakeClock, FakeTransport, scriptedSession } from '../testing/fake-replica';
-import { SessionCore, type SessionOptions } from './index';
+import { type FakeClock, type FakeTransport, scriptedSession } from '../testing/fake-replica';
+import { type SessionCore, type SessionOptions } from './index';
 
 const OWN = 'aaaaaaaa-1111-4111-8111-111111111111';
 const FOREIGN = 'bbbbbbbb-2222-4222-8222-222222222222';

@@ -1,5 +1,5 @@
 import { encodeOperation, type Operation } from '@grove/wire';
-import { FakeTransport, scriptedSession } from '../testing/fake-replica';
+import { type FakeTransport, scriptedSession } from '../testing/fake-replica';
 import { type SessionState } from './index';
 
 const STEP_MS = 10;

@@ -149,7 +149,7 @@ export class TestServer {
         handler.onEnd();
         return handler;
       }
-      const path = request !== null && 'path' in request ? String(request.path) : '';
+      const path = request !== null && 'path' in request ? request.path : '';
       return new PartStream(call, ignore, (sink) => this.play(name, reply ?? [ErrorCode.UNIMPLEMENTED], sink), path);
     });
   }

@@ -97,7 +97,7 @@ function checkAgainstEarlierCalls(effects: readonly Effect[]): void {
 /** A read must not see a state that includes a later write of its client, even if that write has an unknown outcome (P2). */
 function checkAgainstLaterWrites(effects: readonly Effect[]): void {
   let nextWriteZxid = Infinity;
-  for (const { call, change, report } of [...effects].reverse()) {
+  for (const { call, change, report } of effects.toReversed()) {
     if (change === undefined) continue;
     if (call.value !== undefined) nextWriteZxid = Math.min(nextWriteZxid, change.zxid);
     else if (change.zxid >= nextWriteZxid) report('read of a later write', `a later write was applied at ${nextWriteZxid}`);

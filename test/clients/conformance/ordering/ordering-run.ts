@@ -54,13 +54,9 @@ export function checkOrderUnderFaults(programs: readonly DriverProgram[], seed: 
 }
 
 async function createZnodes(cluster: GroveCluster): Promise<void> {
-  const admin = await connect({ endpoints: cluster.endpoints() });
-  try {
-    await admin.create(ROOT, '');
-    await Promise.all(PATHS.map((path) => admin.create(path, INITIAL)));
-  } finally {
-    await admin.close();
-  }
+  await using admin = await connect({ endpoints: cluster.endpoints() });
+  await admin.create(ROOT, '');
+  await Promise.all(PATHS.map((path) => admin.create(path, INITIAL)));
 }
 
 async function runFaults(
@@ -100,23 +96,19 @@ function uncovered(workers: readonly PipelineWorker[], { counts }: FaultInjector
 
 /** Reads the cluster's change history, oldest first. The versions of the znodes show that it is complete. */
 async function appliedChanges(cluster: GroveCluster): Promise<AppliedChange[]> {
-  const admin = await connect({ endpoints: cluster.endpoints() });
-  try {
-    const { nodes } = await admin.getSubtree(ROOT, { consistency: 'linearizable' });
-    const expectedVersions = new Map(nodes.map(({ path, stat }) => [path, stat?.version ?? 0]));
-    const changes: AppliedChange[] = [];
-    for await (const { zxid, path, after } of admin.history.changes(ROOT, { recursive: true })) {
-      if (path === ROOT) continue;
-      const version = expectedVersions.get(path) ?? 0;
-      if (after?.stat?.version !== version) throw new Error(`the history lacks version ${version} of ${path}`);
-      expectedVersions.set(path, version - 1);
-      changes.push({ zxid, path, data: after.text });
-    }
-    expect(PATHS.map((path) => expectedVersions.get(path))).toEqual(PATHS.map(() => -1));
-    return changes.reverse();
-  } finally {
-    await admin.close();
+  await using admin = await connect({ endpoints: cluster.endpoints() });
+  const { nodes } = await admin.getSubtree(ROOT, { consistency: 'linearizable' });
+  const expectedVersions = new Map(nodes.map(({ path, stat }) => [path, stat?.version ?? 0]));
+  const changes: AppliedChange[] = [];
+  for await (const { zxid, path, after } of admin.history.changes(ROOT, { recursive: true })) {
+    if (path === ROOT) continue;
+    const version = expectedVersions.get(path) ?? 0;
+    if (after?.stat?.version !== version) throw new Error(`the history lacks version ${version} of ${path}`);
+    expectedVersions.set(path, version - 1);
+    changes.push({ zxid, path, data: after.text });
   }
+  expect(PATHS.map((path) => expectedVersions.get(path))).toEqual(PATHS.map(() => -1));
+  return changes.reverse();
 }
 
 function summaryOf({ history: { name, calls, watches }, batchesWithResends, longestBatchMs }: PipelineWorker): string {

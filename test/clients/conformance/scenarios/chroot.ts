@@ -12,7 +12,7 @@ export const chrootScenarios: Scenarios = {
     expect(path).toMatch(/^\/a\/n-\d{10}$/);
     expect(await client.call('getEphemerals', { prefix: '/' })).toMatchObject({ paths: [path] });
     expect(await client.call('multi', { parts: [{ op: 'create', path: '/b', data: '' }] })).toMatchObject({ results: [{ path: '/b' }] });
-    expect([...(await client.call('getChildren', { path: '/' })).children].sort()).toEqual(['a', 'b']);
+    expect((await client.call('getChildren', { path: '/' })).children.toSorted()).toEqual(['a', 'b']);
     const { nodes } = await client.call('getSubtree', { path: '/', pageSize: 2 });
     expect(nodes.map((node) => node.path).sort()).toEqual(['/', '/a', path, '/b']);
     expect(await failure(client.call('getData', { path: '/missing' }), 'NONODE')).toMatchObject({ path: '/missing' });

@@ -32,7 +32,7 @@ export const interoperationScenarios: Scenarios = {
     const [service, election] = [`${sharedRoot}/service`, `${sharedRoot}/election`];
     await client.open('register', { path: service, data: driver.name });
     const discovery = await client.open('discover', { path: service });
-    await eventually(() => instancesOf(discovery), [...names].sort());
+    await eventually(() => instancesOf(discovery), names.toSorted());
     const candidacy = client.open('lock', { path: election, kind: 'leader', data: driver.name });
     for (let remaining = names.length; remaining > 0; remaining -= 1) {
       await eventually(async () => (await admin.getChildren(election)).children.length, remaining);

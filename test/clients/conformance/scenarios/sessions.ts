@@ -13,7 +13,7 @@ export const sessionScenarios: Scenarios = {
     const { stat } = await client.call('getData', { path: `${root}/a` });
     expect(stat.kind).toBe('ephemeral');
     expect(stat.ownerSessionId).toBeGreaterThan(0);
-    expect([...(await client.call('getEphemerals', { prefix: root })).paths].sort()).toEqual(paths);
+    expect((await client.call('getEphemerals', { prefix: root })).paths.toSorted()).toEqual(paths);
     await failure(client.call('create', { path: `${root}/a/child`, data: '' }), 'NOCHILDRENFOREPHEMERALS');
     await client.call('close', {});
     expect(await childCount(admin, root)).toBe(0);

@@ -57,7 +57,7 @@ export const treeScenarios: Scenarios = {
     const names = upTo(1_200).map(String);
     await Promise.all(names.map((name) => admin.create(`${root}/${name}`, '')));
     const { children } = await client.call('getChildren', { path: root, linearizable: true });
-    expect([...children].sort()).toEqual([...names].sort());
+    expect(children.toSorted()).toEqual(names.toSorted());
     expect((await client.call('getSubtree', { path: root })).nodes).toHaveLength(names.length + 1);
   },
 
