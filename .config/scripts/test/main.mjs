@@ -3,7 +3,8 @@ import { isAbsolute, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { projectOf, testFiles } from '../../jest/projects.cjs';
 import { tiers } from '../../jest/tiers.cjs';
-import { ensureAll, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
+import { purePackages } from '../../pure-code.cjs';
+import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
 import { reportDurations } from './durations.mjs';
 import { runFiles } from './jest-run.mjs';
 import { withKubernetes } from './kubernetes-cluster.mjs';
@@ -99,6 +100,9 @@ async function runProjects(options) {
   const projects = only === undefined ? Object.keys(workers) : [only];
   for (const pattern of patterns) ensureMatch(projects, pattern);
   const selected = testFiles.filter((file) => patterns.length === 0 || patterns.some(({ matches }) => matches(file)));
+  // The tests of the pure packages start no program, so they need no bundle.
+  const needsBuild = selected.some((file) => !purePackages.some((name) => file.startsWith(`packages/${name}/`)));
+  await (needsBuild ? ensureAll() : ensureInstalled());
   const args = [
     ...(testNamePattern === undefined ? [] : [`--testNamePattern=${testNamePattern}`]),
     ...(shard === undefined ? [] : [`--shard=${shard}`]),
@@ -123,7 +127,6 @@ async function runProjects(options) {
 /** @param {ReturnType<typeof readOptions>} options */
 async function main(options) {
   ensureNodeVersion();
-  await ensureAll();
   const results = await runProjects(options);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
