@@ -17,11 +17,12 @@ test('the shell runs lines in order, keeps a history file that only its user can
   const replica = await startReplica();
   const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
   try {
-    const child = spawn(process.execPath, [GROVE, '--json', '--endpoints', replica.endpoints.join(','), 'shell', '--keep-going'], {
-      env: { ...process.env, HOME: home },
+    // Both streams share one pipe, because a reader of two pipes cannot tell which was written first.
+    const child = spawn('sh', ['-c', `${groveCommand} --json shell --keep-going 2>&1`], {
+      env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
     });
     let runInShell = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (runInShell += String(data)));
+    child.stdout.on('data', (data) => (runInShell += String(data)));
     child.stdin.end(`create /app 'two words'\nget /none\nset /app 'open\nget /app\n`);
     const code = await new Promise((resolve) => child.once('close', resolve));
     expect(runInShell).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*unterminated quote[^]*"data": "two words"/);
