@@ -33,6 +33,7 @@ const ROUNDING_MS = 1;
 export const CONFIRMATION_TIMEOUT_MS = 1_500;
 /** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
 const DEFAULT_WAIT_MS = 1_000;
+const WAIT_MS_MAX = 60_000;
 /** The longest `next_call_ms`, so that a holder with a long timeout still learns soon that its lock node was deleted. */
 const RENEWAL_INTERVAL_MS = 1_000;
 const NOT_CONFIRMED = {
@@ -46,9 +47,9 @@ export function recentMs(timeoutMs: number, isFirst: boolean): number {
   return timeoutMs * (isFirst ? FIRST_RECENT_FRACTION : RECENT_FRACTION);
 }
 
-/** Returns how long a call may block. It returns well within the session's timeout, because only a call renews the session. */
-export function waitMsOf(requestedMs: number, timeoutMs: number): number {
-  return Math.min(requestedMs > 0 ? requestedMs : DEFAULT_WAIT_MS, timeoutMs / 2);
+/** Returns how long a call may block. It returns well within `timeoutMs`, the timeout of a session that only calls renew. */
+export function waitMsOf(requestedMs: number, timeoutMs = Infinity): number {
+  return Math.min(requestedMs > 0 ? requestedMs : DEFAULT_WAIT_MS, timeoutMs / 2, WAIT_MS_MAX);
 }
 
 /** Returns how long a grant is valid, counted from the call's arrival, and when to renew it. */

@@ -69,7 +69,7 @@ export class HoldCall {
   }
 
   private *acquire(): Task<HoldResponse> {
-    const { session } = this.request;
+    const { session, keepsSessionAlive, token, waitMs } = this.request;
     const { clock, engine } = this.deps.ports;
     const { caller, credentials } = this.auth;
     if (session !== undefined) {
@@ -81,12 +81,14 @@ export class HoldCall {
     const { lockNode } = found;
     // A create that was logged during this call has verified everything. A retry can return an earlier one, whose node may be gone.
     if (!found.isCreated || lockNode.token <= zxidBefore) yield* this.verify(lockNode);
-    let confirmation = found.confirmation ?? (yield* this.confirm(lockNode, this.request.token === 0));
+    // A renewal during a long wait would prolong the session of a caller that has frozen meanwhile.
+    let confirmation = keepsSessionAlive === true ? null : (found.confirmation ?? (yield* this.confirm(lockNode, token === 0)));
     const isGranted = this.holds || parseLockNode(lockNode.znode)?.kind === 'instance';
-    const queued = isGranted ? null : yield* this.waitForLock(lockNode, waitMsOf(this.request.waitMs, confirmation.timeoutMs));
+    const queued = isGranted ? null : yield* this.waitForLock(lockNode, waitMsOf(waitMs, confirmation?.timeoutMs));
     if (queued !== null) return { state: 'queued', ...lockNode, ...queued, zxid: engine.appliedZxid };
     const known = this.deps.nodeCache.get(this.keys.prefix);
     if (known !== undefined) known.holds = true;
+    if (confirmation === null) return { state: 'held', ...lockNode, validMs: 0, nextCallMs: 0, zxid: engine.appliedZxid };
     // The lock must stay valid long enough for the caller to renew it.
     while (clock.nowMs() - confirmation.atMs > confirmation.timeoutMs / 3) confirmation = yield* this.confirm(lockNode);
     return { state: 'held', ...lockNode, ...renewalOf(confirmation, this.arrivedMs), zxid: engine.appliedZxid };
@@ -250,9 +252,14 @@ export class HoldCall {
   }
 }
 
-function validate({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): void {
+function validate({ id, kind, permits, timeoutMs, waitMs, kazooNaming, keepsSessionAlive, session }: HoldRequest): void {
   check(kind !== null, 'this server does not support the requested kind of lock');
   check(kind !== 'semaphore' || permits >= 1, `permits must be at least 1 for a semaphore, not ${permits}`);
+  check(
+    kazooNaming !== true || (kind !== 'semaphore' && kind !== 'instance'),
+    `kazoo naming is for locks and elections, not for the kind ${kind}`,
+  );
+  check(keepsSessionAlive !== true || session !== undefined, 'keeps_session_alive requires call.session_id');
   check(timeoutMs >= 0 && waitMs >= 0, 'timeout_ms and wait_ms must not be negative');
   refuse(idProblem(id));
 }

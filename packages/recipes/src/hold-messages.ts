@@ -1,6 +1,8 @@
 import type { CallOptions, HoldRequest as HoldFields, RequestOf, ResponseOf } from '@grove/wire';
 
-export interface HoldRequest extends Omit<HoldFields, 'election'>, Partial<Pick<HoldFields, 'election'>> {
+type Optional = 'election' | 'kazooNaming' | 'acl' | 'keepsSessionAlive';
+
+export interface HoldRequest extends Omit<HoldFields, Optional>, Partial<Pick<HoldFields, Optional>> {
   /** The caller's own session, in which the lock node is created. */
   readonly session?: Pick<CallOptions, 'sessionId' | 'sessionSecret'>;
   /** A zxid that the caller knew before its first call with this ID. */

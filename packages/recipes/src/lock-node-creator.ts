@@ -1,4 +1,4 @@
-import { ELECTION_TAG, nameTag } from './lock-rules';
+import { nameTag } from './lock-rules';
 import { ErrorCode, causeOf } from '@grove/wire';
 import type { HoldRequest } from './hold-messages';
 import type { Confirmation } from './confirmation';
@@ -81,11 +81,11 @@ export class LockNodeCreator {
   }
 
   private *create({ request, keys, auth, exists }: LockNodeRequest, isNeeded: () => boolean): Task<CreatedLockNode | IdAlreadyUsed> {
-    const { path, session: own, timeoutMs, zxidBeforeFirstAttempt = 0 } = request;
-    if (!exists) yield* createLockPath(this.calls, path, auth, isNeeded);
-    const kind = request.kind ?? 'exclusive';
-    const tag = kind === 'exclusive' && request.election === true ? ELECTION_TAG : nameTag(kind, request.permits);
-    const node = { path: childOf(path, `${keys.prefix}${tag}`), data: request.data ?? NO_BYTES, sequential: true };
+    const { path, session: own, timeoutMs, zxidBeforeFirstAttempt = 0, acl = [] } = request;
+    if (!exists)
+      yield* createLockPath(this.calls, path, auth, isNeeded, { acl, ...(request.kazooNaming === true && { kind: 'persistent' }) });
+    const tag = nameTag(request.kind ?? 'exclusive', request.permits, request);
+    const node = { path: childOf(path, `${keys.prefix}${tag}`), data: request.data ?? NO_BYTES, sequential: true, acl };
     const owner = { keys, auth, own, timeoutMs, isNeeded };
     const { answer, sessionId, confirmation } = yield* createOwnedNode(this.ports, this.calls, owner, node, { zxidBeforeFirstAttempt });
     const { code, message, zxid, result } = answer;

@@ -7,8 +7,13 @@ import type { CallDetails, TreeCalls } from './tree-calls';
 export const CALLER_LEFT = { code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' };
 const TOO_DEEP = `the path has more than ${CREATED_PARENTS_MAX} missing parents: create them first`;
 
+interface PathOptions extends Pick<CallDetails, 'session'> {
+  readonly acl?: readonly Acl[];
+  readonly kind?: 'container' | 'persistent';
+}
+
 /**
- * Creates a lock path and its missing parents as container znodes. Writes at most two log entries per znode, and stops once `isNeeded`
+ * Creates a lock path and its missing parents, by default as containers. Writes at most two log entries per znode, and stops once `isNeeded`
  * returns false.
  */
 export function* createLockPath(
@@ -16,7 +21,7 @@ export function* createLockPath(
   path: string,
   auth: CallerAuth,
   isNeeded: () => boolean,
-  { acl = [], ...details }: Pick<CallDetails, 'session'> & { readonly acl?: readonly Acl[] } = {},
+  { acl = [], kind = 'container', ...details }: PathOptions = {},
 ): Task<void> {
   /** Returns false if the parent is missing. */
   function* create(each: string): Task<boolean> {
@@ -25,7 +30,7 @@ export function* createLockPath(
       type: 'create',
       path: each,
       data: new Uint8Array(0),
-      kind: 'container',
+      kind,
       sequential: false,
       acl,
       forRecipe: true,

@@ -59,8 +59,10 @@ const KINDS: Readonly<Record<string, LockKind>> = {
 const NAME = new RegExp(`(${Object.keys(KINDS).join('|')}|permits-(\\d{1,10})-)(-\\d{9,10}|\\d{10})$`);
 
 /** Returns the part of a lock node's name that precedes its sequence number. */
-export function nameTag(kind: LockKind, permits: number): string {
-  return kind === 'semaphore' ? `permits-${permits}-` : TAGS[kind];
+export function nameTag(kind: LockKind, permits: number, { election = false, kazooNaming = false } = {}): string {
+  if (kind === 'semaphore') return `permits-${permits}-`;
+  if (kazooNaming && kind !== 'instance') return KAZOO_TAGS[kind];
+  return kind === 'exclusive' && election ? ELECTION_TAG : TAGS[kind];
 }
 
 /** Returns the tag of a lock node, or of a candidate in an election, that the library named by `naming` waits for. */
