@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import grove.v1.Coordination.CallOptions;
 import grove.v1.Coordination.GetServerInfoRequest;
 import grove.v1.CoordinationServiceGrpc;
+import grove.v1.Recipe.HoldKind;
 import grove.v1.Recipe.HoldRequest;
 import grovekeeper.GroveException.Code;
 import java.time.Duration;
@@ -122,14 +123,24 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Waits until the caller is the leader, for one term. {@code data} describes the caller. Close the result to resign. */
     public Lock campaign(String path, byte[] data) throws InterruptedException {
-        return new Contender(core, path, candidacy(data))
+        return campaign(path, LockKind.EXCLUSIVE, data);
+    }
+
+    /** Like {@link #campaign(String, byte[])}, for {@code LockKind.EXCLUSIVE.withKazooNaming()}. */
+    public Lock campaign(String path, LockKind kind, byte[] data) throws InterruptedException {
+        return new Contender(core, path, candidacy(kind, data))
                 .acquire(Deadline.NEVER)
                 .orElseThrow();
     }
 
     /** Joins an election, and returns. Runs {@code task} whenever this candidate becomes the leader. */
     public Election elect(String path, byte[] data, Election.Task task) throws InterruptedException {
-        return new Election(core, path, candidacy(data), Objects.requireNonNull(task, "task"));
+        return elect(path, LockKind.EXCLUSIVE, data, task);
+    }
+
+    /** Like {@link #elect(String, byte[], Election.Task)}, for {@code LockKind.EXCLUSIVE.withKazooNaming()}. */
+    public Election elect(String path, LockKind kind, byte[] data, Election.Task task) throws InterruptedException {
+        return new Election(core, path, candidacy(kind, data), Objects.requireNonNull(task, "task"));
     }
 
     /** Returns the current leader of an election. */
@@ -179,8 +190,11 @@ public final class GroveClient extends Znodes implements AutoCloseable {
     }
 
     /** The field {@code election} gives the lock node a name for which Curator's LeaderLatch waits. */
-    private static HoldRequest candidacy(byte[] data) {
-        return LockKind.EXCLUSIVE.request.toBuilder()
+    private static HoldRequest candidacy(LockKind kind, byte[] data) {
+        if (kind.request.getKind() != HoldKind.HOLD_KIND_EXCLUSIVE) {
+            throw new IllegalArgumentException("an election has one leader; use LockKind.EXCLUSIVE");
+        }
+        return kind.request.toBuilder()
                 .setElection(true)
                 .setData(Node.bytesOf(data))
                 .build();

@@ -17,11 +17,23 @@ public final class LockKind {
     final HoldRequest request;
 
     private LockKind(HoldKind kind, int permits) {
-        request = HoldRequest.newBuilder().setKind(kind).setPermits(permits).build();
+        this(HoldRequest.newBuilder().setKind(kind).setPermits(permits));
+    }
+
+    private LockKind(HoldRequest.Builder request) {
+        this.request = request.build();
     }
 
     /** Up to {@code permits} holders. */
     public static LockKind semaphore(int permits) {
         return new LockKind(HoldKind.HOLD_KIND_SEMAPHORE, permits);
+    }
+
+    /**
+     * Returns this kind with lock nodes that kazoo waits for, whereas Curator does by default. Grove's own locks wait for each
+     * other with either naming. Missing parents become persistent znodes. A semaphore fails with {@code BADARGUMENTS}.
+     */
+    public LockKind withKazooNaming() {
+        return new LockKind(request.toBuilder().setKazooNaming(true));
     }
 }

@@ -265,6 +265,17 @@ class GroveClientTest {
     }
 
     @Test
+    void anElectionTakesKazooNamingButNoSharedKind() throws Exception {
+        var kazoo = LockKind.EXCLUSIVE.withKazooNaming();
+        var node = new CompletableFuture<String>();
+        try (var grove = connect();
+                var election = grove.elect("/kazoo", kazoo, bytes("a"), term -> node.complete(term.node()))) {
+            assertTrue(node.get().contains("__lock__"), node.get());
+            assertThrows(IllegalArgumentException.class, () -> grove.campaign("/kazoo", LockKind.READ, bytes("b")));
+        }
+    }
+
+    @Test
     void aLeaderWhoseTaskFailsResignsAndCampaignsAgain() throws Exception {
         var terms = new LinkedBlockingQueue<Long>();
         try (var grove = connect();
