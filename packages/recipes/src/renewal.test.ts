@@ -1,5 +1,6 @@
-import { ErrorCode, decodeUtf8, encodeOperation, encodeUtf8 } from '@grove/wire';
+import { ErrorCode, Right, decodeUtf8, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { HoldResponse } from './hold-messages';
+import type { Result } from './ports';
 import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const NO_BYTES = new Uint8Array(0);
@@ -184,4 +185,71 @@ test("grants a lock beside an application's own znodes that resemble a semaphore
     world.do({ type: 'create', path, data: NO_BYTES, kind: 'persistent', sequential: false });
   }
   expect(world.held(1, {}).state).toBe('held');
+});
+
+describe("in the caller's own session", () => {
+  const TIMEOUT_MS = 4_000;
+  let world: RecipeTestCluster;
+  let session = { sessionId: 0, sessionSecret: NO_BYTES as Uint8Array };
+
+  beforeEach(() => {
+    world = new RecipeTestCluster();
+    const opening = { answer: null as Result<typeof session> | null };
+    world.cluster.replica(1).running.openSession(TIMEOUT_MS, (opened) => (opening.answer = opened));
+    const opened = world.responseOf(opening);
+    if (opened.ok) session = opened.value;
+  });
+
+  test('a call waits for up to 60 s if the caller keeps the session alive', () => {
+    const holder = world.held(1, { id: idOf('holder'), session });
+    const request = { session, keepsSessionAlive: true, waitMs: 600_000 };
+    const keepAlive = (seconds: number): void => {
+      for (let second = 0; second < seconds; second++) {
+        world.cluster.replica(1).running.keepAlive(session, () => undefined);
+        world.cluster.clock.run(1_000);
+      }
+    };
+    const first = world.hold(2, request);
+    keepAlive(59);
+    expect(first.answer).toBeNull();
+    keepAlive(2);
+    expect(first.answer).toMatchObject({ value: { state: 'queued' } });
+    const second = world.hold(2, request);
+    keepAlive(30);
+    world.held(1, { id: idOf('holder'), session, token: tokenOf(holder), release: true });
+    expect(world.responseOf(second)).toMatchObject({ value: { state: 'held', validMs: 0, nextCallMs: 0 } });
+  });
+
+  test('P13 a grant does not prolong the session of a caller that has frozen while it waited', () => {
+    const holder = world.held(1, { id: idOf('holder'), timeoutMs: 10_000 });
+    const waiting = world.hold(2, { session, keepsSessionAlive: true, waitMs: 50_000 });
+    world.cluster.clock.run(TIMEOUT_MS - 1_000);
+    world.held(1, { id: idOf('holder'), token: tokenOf(holder), release: true });
+    expect(world.responseOf(waiting)).toMatchObject({ value: { state: 'held' } });
+    world.cluster.clock.run(2_500);
+    expect(world.sessions()).toBe(0);
+  });
+
+  test.each([
+    ['exclusive', false, '__lock__'],
+    ['exclusive', true, '__lock__'],
+    ['write', false, '__lock__'],
+    ['read', false, '__rlock__'],
+  ] as const)('kazoo naming gives the kind %s (election: %s) the tag %s, under persistent parents', (kind, election, tag) => {
+    const held = world.held(1, { path: '/a/b', session, kind, election, kazooNaming: true });
+    expect(znodeOf(held).slice(-tag.length - 10)).toBe(`${tag}0000000000`);
+    for (const path of ['/a', '/a/b']) expect(world.do({ type: 'exists', path, watch: false })?.result?.stat.kind).toBe('persistent');
+  });
+
+  test('the lock node and the missing parents get the requested ACL', () => {
+    const acl = [{ identity: { scheme: 'world', id: 'anyone' }, rights: Right.read | Right.create }];
+    const held = world.held(1, { path: '/a/b', session, acl });
+    for (const path of ['/a', '/a/b', znodeOf(held)]) expect(world.do({ type: 'getAcl', path })?.result?.acl).toEqual(acl);
+  });
+
+  test.each([
+    { kind: 'semaphore', permits: 2, kazooNaming: true },
+    { kind: 'instance', kazooNaming: true },
+    { keepsSessionAlive: true },
+  ] as const)('%j is refused', (request) => expect(world.refused(request).code).toBe(ErrorCode.BADARGUMENTS));
 });
