@@ -91,6 +91,8 @@ export class GroveClient implements AsyncDisposable {
   readonly unordered: GroveClient;
   /** @internal */
   readonly recipeCalls: RecipeCalls;
+  /** @internal */
+  readonly streamCalls: HistoryCalls;
   private readonly sender: RequestSender;
   private readonly auth: SessionAuth;
 
@@ -111,9 +113,9 @@ export class GroveClient implements AsyncDisposable {
     this.sender = new RequestSender(core, ordered?.sender);
     this.auth = ordered?.auth ?? new SessionAuth(core, this.sender, transport);
     const checkWrite = (path: string): void => this.sender.checkWrite(path);
-    this.history =
-      ordered?.history ??
-      new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite }));
+    this.streamCalls =
+      ordered?.streamCalls ?? new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite });
+    this.history = ordered?.history ?? new GroveHistory(this.streamCalls);
     this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core, streamOptions, streamOptions.recipeTransport);
     this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }

@@ -36,6 +36,8 @@ export interface FailoverOptions {
    * `idempotent` call continues, and ends with OUTCOMEUNKNOWN unless a replica reports the outcome.
    */
   readonly change?: 'once' | 'idempotent' | undefined;
+  /** True for a stream that never completes, and may therefore break any number of times. */
+  readonly isEndless?: boolean | undefined;
   /** Called after an attempt has failed for a reason that concerns only its replica. */
   readonly onFailure?: (endpoint: string, error: GroveError) => void;
 }
@@ -47,7 +49,7 @@ export function isReplicaFailure(error: unknown): error is GroveError {
 /** Yields the responses of each attempt, until an attempt completes. */
 export async function* streamWithFailover<T>(
   attempt: (endpoint: string) => AsyncIterable<T>,
-  { endpoints, retryMs, signal, change, onFailure }: FailoverOptions,
+  { endpoints, retryMs, signal, change, isEndless, onFailure }: FailoverOptions,
 ): AsyncGenerator<T, void, undefined> {
   let deadlineMs = performance.now() + retryMs;
   let wasExtended = false;
@@ -72,7 +74,7 @@ export async function* streamWithFailover<T>(
       }
       // The time that a long call spent streaming does not count. This applies once, so a call that always breaks midway still ends.
       if (hasResponded && !wasExtended) deadlineMs = performance.now() + retryMs;
-      wasExtended ||= hasResponded;
+      wasExtended ||= hasResponded && isEndless !== true;
     }
     const [error] = errors.sort((one, other) => RANKING.indexOf(one.code) - RANKING.indexOf(other.code));
     if (error === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');

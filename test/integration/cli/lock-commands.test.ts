@@ -16,6 +16,7 @@ const WAIT_MS = 30_000;
 interface Running {
   readonly process: ChildProcess;
   readonly ended: Promise<{ readonly code: number | null; readonly out: string; readonly err: string }>;
+  out(): string;
   err(): string;
 }
 
@@ -41,7 +42,7 @@ function grove(cluster: GroveCluster, ...args: readonly string[]): Running {
       resolve({ code, out, err });
     });
   });
-  return { process: child, ended, err: () => err };
+  return { process: child, ended, out: () => out, err: () => err };
 }
 
 /** Returns the lines that the commands have written so far. */
@@ -117,6 +118,23 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
     });
     expect((await next.ended).code).toBe(0);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
+  });
+}, 90_000);
+
+test('grove holders --follow prints each new list, also after its replica has restarted', async () => {
+  await withCluster({ name: 'holders-follow', replicas: 1, flags: NO_SESSION_EXPIRY }, async (cluster) => {
+    const follower = grove(cluster, 'holders', '/lock', '--follow', '--json', '--timeout', '30');
+    const shows = (pattern: RegExp): Promise<unknown> => until(`the list matches ${pattern}`, WAIT_MS, () => pattern.test(follower.out()));
+    await shows(/^\[\]\n$/);
+    const holder = grove(cluster, 'lock', '/lock', '--name', 'first', '--', 'sleep', '60');
+    await shows(/"holds":true,"name":"first".*\n$/);
+    await cluster.kill(1);
+    cluster.startReplica(1);
+    await cluster.waitReady();
+    holder.process.kill('SIGINT');
+    await shows(/\n\[\]\n$/);
+    follower.process.kill('SIGINT');
+    expect((await follower.ended).out.split('\n')).toHaveLength(4);
   });
 }, 90_000);
 

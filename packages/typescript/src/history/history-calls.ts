@@ -61,7 +61,7 @@ export interface Received<M extends Method> {
   readonly isFirst: boolean;
 }
 
-/** Makes calls to HistoryService as the client's session, and fails over between the replicas. */
+/** Makes calls to HistoryService, and to FollowHolders, as the client's session, and fails over between the replicas. */
 export class HistoryCalls {
   constructor(private readonly connection: HistoryConnection) {}
 
@@ -114,7 +114,8 @@ export class HistoryCalls {
     checkOpen();
     const attempt = (endpoint: string): AsyncIterable<Received<M>> => this.attempt(call, endpoint, stop.signal, delivery);
     try {
-      const failover = { endpoints: () => this.endpoints(), retryMs: this.unavailableMsMax, signal: stop.signal };
+      const isEndless = call.method === 'FollowHolders';
+      const failover = { endpoints: () => this.endpoints(), retryMs: this.unavailableMsMax, signal: stop.signal, isEndless };
       yield* only === undefined ? streamWithFailover(attempt, failover) : attempt(only);
     } catch (failure) {
       const isCompacted = only === undefined && failure instanceof GroveError && failure.code === ErrorCode.COMPACTED;
@@ -149,7 +150,7 @@ export class HistoryCalls {
     delivery: Delivery,
   ): AsyncGenerator<Received<M>, void, undefined> {
     const { core, credentials, clientName } = this.connection;
-    const request = { call: await this.callOptions(signal), fields: fields() };
+    const request = { call: await this.callOptions(method, signal), fields: fields() };
     const connectMs = Math.min(CONNECT_TIMEOUT_MS, this.unavailableMsMax);
     const target = { endpoint, credentials, cluster: core.cluster, chroot: core.chroot, clientName, path, signal, connectMs };
     const unrefusedBefore = delivery.unrefused;
@@ -167,8 +168,11 @@ export class HistoryCalls {
   }
 
   /** A session carries its identities. A client that connected in read-only mode has no session yet, and sends its credentials. */
-  private async callOptions(signal: AbortSignal): Promise<Partial<CallOptions>> {
+  private async callOptions(method: Method, signal: AbortSignal): Promise<Partial<CallOptions>> {
     const { core, auth } = this.connection;
+    // FollowHolders takes no session.
+    if (method === 'FollowHolders')
+      return { credentials: await credentialsWithin(auth, this.unavailableMsMax, signal), minZxid: core.lastZxidSeen };
     const credentials = await credentialsWithin(core.id === 0 ? auth : [], this.unavailableMsMax, signal);
     return { ...core.credentials, credentials, linearizable: false, minZxid: 0, allowReadOnly: core.state === 'CONNECTED_READ_ONLY' };
   }

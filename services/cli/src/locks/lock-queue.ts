@@ -1,5 +1,6 @@
-import { ErrorCode, GroveError, type Child, type GroveClient } from '@grove/typescript';
-import { LockQueue } from '@grove/recipes/lock-rules';
+import { posix } from 'node:path';
+import type { GroveClient } from '@grove/typescript';
+import { parseLockNode } from '@grove/recipes/lock-rules';
 import { escapeControlsInLine } from '../output/escape-controls';
 
 /** Lock kinds as named in `--json` output. */
@@ -19,32 +20,29 @@ export interface QueueEntry {
   readonly sessionId: number | null;
 }
 
-/** Returns the holders and waiters in queue order, or an empty list if the path does not exist. */
-export async function readQueue(client: GroveClient, path: string): Promise<readonly QueueEntry[]> {
-  const children = new Map<string, Child>();
-  try {
-    for await (const child of client.children(path, { withData: true, withStat: true, consistency: 'linearizable' })) {
-      children.set(child.name, child);
-    }
-  } catch (error) {
-    if (!(error instanceof GroveError && error.code === ErrorCode.NONODE)) throw error;
-    return [];
+/** Yields the holders and waiters in queue order: at once, after each change, and every few seconds. The path need not exist. */
+export async function* followQueue(client: GroveClient, path: string): AsyncGenerator<readonly QueueEntry[], void, undefined> {
+  const calls = client.streamCalls;
+  await client.sync();
+  const fields = (): { path: string } => ({ path: calls.toServer(path) });
+  for await (const { response } of calls.responses({ method: 'FollowHolders', path, fields, signal: undefined })) {
+    yield response.holders.flatMap(({ znode, holds, data, token, sinceMs, sessionId }): QueueEntry | [] => {
+      const kind = parseLockNode(znode)?.kind ?? 'instance';
+      if (kind === 'instance') return [];
+      return {
+        znode: posix.join(path, posix.basename(znode)),
+        holds,
+        kind: KIND_NAMES[kind],
+        name: Buffer.from(data).toString('utf8'),
+        ...(token === 0 ? { token: null, sinceMs: null, sessionId: null } : { token, sinceMs, sessionId }),
+      };
+    });
   }
-  const queue = new LockQueue([...children.keys()]);
-  return queue.nodes.flatMap(({ name, kind }, at): QueueEntry | [] => {
-    const child = children.get(name);
-    if (child === undefined || kind === 'instance') return [];
-    const { stat, data } = child;
-    return {
-      znode: `${path === '/' ? '' : path}/${name}`,
-      holds: queue.ahead(at) === 0,
-      kind: KIND_NAMES[kind],
-      name: Buffer.from(data).toString('utf8'),
-      token: stat?.czxid ?? null,
-      sinceMs: stat?.ctimeMs ?? null,
-      sessionId: stat?.ownerSessionId ?? null,
-    };
-  });
+}
+
+export async function readQueue(client: GroveClient, path: string): Promise<readonly QueueEntry[]> {
+  for await (const queue of followQueue(client, path)) return queue;
+  return [];
 }
 
 /** Returns the name of a lock holder or waiter for display. Control characters are replaced, because the name comes from another client. */

@@ -124,6 +124,7 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
       if (line !== null && isFirst) terminal.note(`grove: ${line}`);
       else if (line !== null) terminal.progress(line);
       isFirst &&= line === null;
+      if (!isFirst && terminal.isNoteInteractive !== true) return;
       await sleep(POLL_INTERVAL_MS, undefined, { signal: done.signal });
     }
   };
