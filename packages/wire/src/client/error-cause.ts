@@ -20,6 +20,7 @@ export const CauseMessage = {
   RESERVED_ZNODE: 'a reserved znode cannot be deleted',
   LIVE_LOCK: 'the subtree contains a live lock node of another session',
   SESSION_REQUIRED: 'an ephemeral znode needs a session',
+  SESSION_CLOSING: 'an operator has closed the session, which ends within its timeout',
   EPHEMERAL_ANCESTOR: 'cannot create the znode: one of its ancestors is ephemeral',
   TOO_MANY_ACLS: 'too many different access control lists for one operation',
   NESTED_QUOTA: 'quotas cannot be nested: an ancestor or descendant already has a quota',
