@@ -53,6 +53,11 @@ interface Prepared extends Unit {
 const FINISHED_AT_A_TIME = 1_000;
 /** No znode has this ACL version in practice, so a setAcl that requires it changes nothing. */
 const UNUSED_AVERSION = 2 ** 31 - 2;
+const LOCKED_OUT: Problem = {
+  action: 'failed',
+  code: ErrorCode.NOAUTH,
+  reason: 'its data and ACL are unchanged, because the new ACL would lock an anonymous caller out; authenticate, and try again',
+};
 
 /**
  * Executes steps. An interrupted run leaves its writes and its temporary ACLs in place, and a plan for the same znodes completes it.
@@ -184,7 +189,8 @@ export class Writer {
     if (setsData && changesAcl && !isTemporary) {
       const [common, caller] = [commonAcl(existing.acl, znode.acl ?? []), await cluster.caller()];
       const needed = Right.read | Right.write | Right.admin;
-      outcome = await replaceAcl((grants(common, caller, needed) ? null : withCaller(common, caller, [Right.all])) ?? common);
+      const working = (grants(common, caller, needed) ? null : withCaller(common, caller, [Right.all])) ?? common;
+      outcome = working === common && !grants(common, caller, Right.write) ? LOCKED_OUT : await replaceAcl(working);
     }
     if (setsData && typeof outcome === 'number') {
       outcome = await cluster.write({ type: 'multi', parts: overwriteParts(znode, version) });

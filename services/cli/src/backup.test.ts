@@ -349,14 +349,13 @@ describe('grove backup restore', () => {
     expect(saved('/app/new')).toMatchObject({ data: 'mine' });
   });
 
-  // Known fault: the ACL is narrowed first, which locks an anonymous caller out before it has written the data.
-  test.failing('--force changes both the data and the ACL of a znode, or neither, if the saved ACL excludes the caller', async () => {
+  test('--force changes neither the data nor the ACL of a znode if the saved ACL excludes an anonymous caller', async () => {
     await fixture.run(['create', '/app']);
     await fixture.run(['create', '/app/config', 'mine']);
     const before = saved('/app/config');
-    await backup(['restore', file, '/app', '--force']);
-    const after = saved('/app/config');
-    expect(after?.data === before?.data).toBe(JSON.stringify(after?.acl) === JSON.stringify(before?.acl));
+    const forced = await backup(['restore', file, '/app', '--force']);
+    expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('authenticate, and try again') as string });
+    expect(saved('/app/config')).toEqual(before);
   });
 
   test('never restores the data of a persistent znode into an ephemeral znode at the same path', async () => {
