@@ -3,6 +3,8 @@ import { TestSigner } from '@grove/replica/testing/signer.testkit';
 import type { Scenarios } from './scenario';
 import { describeScenarios } from './scenario-runner';
 import { accessScenarios } from './scenarios/access';
+import { cacheScenarios } from './scenarios/caches';
+import { certificateScenarios } from './scenarios/certificates';
 import { chrootScenarios } from './scenarios/chroot';
 import { clientNameScenarios } from './scenarios/client-names';
 import { coordinationScenarios } from './scenarios/coordination';
@@ -13,6 +15,7 @@ import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
 import { queueCostScenarios } from './scenarios/queue-cost';
+import { reentrancyScenarios } from './scenarios/reentrancy';
 import { sessionScenarios } from './scenarios/sessions';
 import { treeScenarios } from './scenarios/tree';
 import { watchScenarios } from './scenarios/watches';
@@ -24,11 +27,14 @@ jest.setTimeout(120_000);
 const table: Scenarios = {
   ...treeScenarios,
   ...accessScenarios,
+  ...certificateScenarios,
   ...sessionScenarios,
   ...clientNameScenarios,
   ...watchScenarios,
+  ...cacheScenarios,
   ...orderScenarios,
   ...lockScenarios,
+  ...reentrancyScenarios,
   ...lockSessionScenarios,
   ...coordinationScenarios,
   ...lockCostScenarios,
@@ -39,7 +45,7 @@ const table: Scenarios = {
 };
 
 const authority = new TestAuthority('CN=root');
-const [server, user, renewed] = [authority.issue('CN=grove'), authority.issue('CN=di'), authority.issue('CN=renewed')];
+const [server, user] = [authority.issue('CN=grove'), authority.issue('CN=di')];
 const signer = new TestSigner('https://login.example');
 const files = writeTempFiles({
   keys: signer.keySet,
@@ -49,10 +55,8 @@ const files = writeTempFiles({
   key: server.key,
   'client-cert': user.cert,
   'client-key': user.key,
-  'renewed-cert': renewed.cert,
-  'renewed-key': renewed.key,
 });
 
-describeScenarios(table, () => startTestClusters({ signer, file: (name) => files.file(name) }));
+describeScenarios(table, () => startTestClusters({ authority, signer, file: (name) => files.file(name) }));
 
 afterAll(() => files.remove());

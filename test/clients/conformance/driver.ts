@@ -37,11 +37,12 @@ export class Driver {
   /** Resolves to the exit code, or null after a fatal signal. */
   readonly exited: Promise<number | null>;
   readonly pid: number;
+  /** The end of the driver's log. */
+  stderr = '';
   private readonly child: ChildProcessWithoutNullStreams;
   private readonly pending = new Map<number, (response: { result?: unknown; error?: ErrorReport }) => void>();
   private readonly notifications = new Map<number, (Notification & { atMs: number })[]>();
   private lastId = 0;
-  private stderr = '';
 
   constructor(
     { name, file, args, env }: DriverProgram,

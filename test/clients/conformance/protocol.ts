@@ -27,6 +27,7 @@ export interface ConnectArguments {
   readonly clientName?: string;
   readonly states?: boolean;
   readonly sessionTimeoutMs?: number;
+  retryTimeoutMs?: number;
   readonly allowReadOnly?: boolean;
   readonly connectTimeoutMs?: number;
   readonly clusterId?: string;
@@ -53,6 +54,14 @@ interface WithData extends AtPath {
 interface Read extends AtPath {
   linearizable?: boolean;
   minZxid?: number;
+}
+
+export interface LockRequest extends AtPath {
+  kind?: LockKind;
+  permits?: number;
+  data?: string;
+  naming?: 'kazoo';
+  waitMs?: number;
 }
 
 export type PipelinedOperation = { timeoutMs?: number; unobserved?: boolean } & (
@@ -100,11 +109,12 @@ export interface ClientOperations {
     { operations: PipelinedOperation[]; watch?: number; cache?: number; tasks?: boolean; close?: boolean },
     { outcomes: PipelineOutcome[]; closeError?: ErrorReport },
   ];
-  watch: [AtPath & { recursive?: boolean; cursor?: string; resume?: boolean }, object];
+  watch: [AtPath & { recursive?: boolean; cursor?: string; resume?: boolean; unattended?: boolean }, object];
   polledWatch: [AtPath, object];
-  cache: [AtPath, object];
+  cache: [AtPath & { snapshots?: boolean }, object];
   discover: [AtPath, object];
-  lock: [AtPath & { kind?: LockKind; permits?: number; data?: string; naming?: 'kazoo' }, { token: number; znode: string }];
+  lock: [LockRequest, { token: number; znode: string }];
+  nestedLock: [{ outer: LockRequest; inner: LockRequest; afterRelease?: boolean }, object];
   leader: [AtPath, { leader: { data: string; token: number } | null }];
   lead: [WithData, object];
   observeLeader: [AtPath, object];
@@ -122,6 +132,7 @@ export interface ClientOperations {
 export interface HandleResults {
   cached: { nodes: Record<string, string> };
   instances: { instances: string[] };
+  inspect: { live?: boolean; error: ErrorReport | null; data?: string | null };
   lookUp: { found: number };
   held: { held: boolean; token: number };
   stop: object;
@@ -147,7 +158,7 @@ export interface Change {
 
 export type Notification =
   | Change
-  | { readonly event: 'cacheChange'; readonly path: string; readonly data: string | null }
+  | { readonly event: 'cacheChange'; readonly path: string; readonly data: string | null; readonly nodes?: Record<string, string> }
   | { readonly event: 'state'; readonly state: string }
   | { readonly event: 'leading'; readonly token: number }
   | { readonly event: 'leader'; readonly leader: { readonly data: string; readonly token: number } | null }

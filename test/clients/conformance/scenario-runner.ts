@@ -38,6 +38,7 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
     const { admin, main } = clusters;
     const root = `${sharedRoot}/${participant.driver.name}`;
     const clients: Client[] = [];
+    const drivers: Driver[] = [];
     const networks: ClientNetwork[] = [];
     try {
       // A client's first read of the root may be served by a replica that has not applied its creation, unless the client creates it.
@@ -55,6 +56,11 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
           clients.push(client);
           return client;
         },
+        startDriver: (args) => {
+          const driver = new Driver(participant.program, args);
+          drivers.push(driver);
+          return driver;
+        },
         network: async (targets = main.endpoints()) => {
           const network = await ClientNetwork.start(targets);
           networks.push(network);
@@ -64,6 +70,7 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
       });
     } finally {
       rendezvous.leave();
+      for (const driver of drivers) driver.signal('SIGKILL');
       await Promise.allSettled(clients.map((client) => client.call('close', {})));
       for (const network of networks) network.close();
     }

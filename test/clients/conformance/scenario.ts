@@ -3,19 +3,20 @@ import { until } from '../../cluster/until';
 import type { Needs } from './capabilities';
 import type { ClientNetwork } from './client-network';
 import { ClientError, EVENTUALLY_MS, type Client, type Driver } from './driver';
-import type { DriverProgram } from './driver-programs';
 import type { ConnectArguments, ErrorReport } from './protocol';
 import type { TestClusters } from './test-clusters';
 
 /** The limit for "at once". It allows for a busy machine, but not for a client that retries until its default timeout. */
 export const AT_ONCE_MS = 5_000;
 
+/** The shortest session that a cluster allows by default. A busy machine could lose a shorter one. */
+export const SHORT_SESSION_MS = 4_000;
+
 /** The environment of one scenario for one client. The scenario runs for all clients at the same time. */
 export interface ScenarioContext {
   readonly clusters: TestClusters;
   /** A superuser's client, for setting up and checking the state independently of the client under test. */
   readonly admin: GroveClient;
-  readonly program: DriverProgram;
   readonly driver: Driver;
   /** An anonymous client with default options, shared between scenarios. */
   readonly client: Client;
@@ -27,6 +28,8 @@ export interface ScenarioContext {
   readonly names: readonly string[];
   /** Connects a client, by default to the main cluster. The client is closed after the scenario. */
   readonly connect: (options?: Partial<ConnectArguments>) => Promise<Client>;
+  /** Starts another process of the driver. It is killed after the scenario. */
+  readonly startDriver: (args?: readonly string[]) => Driver;
   /** Starts proxies, by default for the main cluster. They are closed after the scenario. */
   readonly network: (targets?: readonly string[]) => Promise<ClientNetwork>;
   /** Waits until every client that is still running the scenario has called this function, then runs one caller's `action`. */

@@ -1,4 +1,5 @@
-import { connect, createPolicy, newUser, type GroveClient } from '@grove/typescript';
+import type { TestAuthority } from '@grove/replica/testing/certificates.testkit';
+import { connect, createPolicy, newUser, type AccessPolicy, type GroveClient } from '@grove/typescript';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 
@@ -7,12 +8,11 @@ export const ANN = { user: 'ann', password: 'pä:ss word' };
 export const HISTORY_BYTES = 256 * 1024;
 export const FOREIGN_REQUESTS_PER_SECOND = 50;
 
-/** A token issuer, and the files with its keys and with certificates. The client certificates are for `CN=di` and `CN=renewed`. */
+/** A CA, a token issuer, and files with keys and certificates. The client certificate is for `CN=di`. */
 export interface TestCredentials {
+  readonly authority: TestAuthority;
   readonly signer: { readonly issuer: string; token(claims: { sub: string; exp?: number }): string };
-  readonly file: (
-    name: 'keys' | 'ca' | 'other-ca' | 'cert' | 'key' | 'client-cert' | 'client-key' | 'renewed-cert' | 'renewed-key',
-  ) => string;
+  readonly file: (name: 'keys' | 'ca' | 'other-ca' | 'cert' | 'key' | 'client-cert' | 'client-key') => string;
 }
 
 /** The clusters that all scenarios share. */
@@ -23,11 +23,13 @@ export interface TestClusters extends TestCredentials {
   readonly foreign: GroveCluster;
   /** One replica that accepts only TLS, and verifies optional client certificates. */
   readonly secure: GroveCluster;
+  /** Superusers of `main` and `secure`. */
   readonly admin: GroveClient;
+  readonly secureAdmin: GroveClient;
   close(): Promise<void>;
 }
 
-export async function startTestClusters({ signer, file }: TestCredentials): Promise<TestClusters> {
+export async function startTestClusters({ authority, signer, file }: TestCredentials): Promise<TestClusters> {
   const tokenFlags = { 'token-issuer': signer.issuer, 'token-keys': file('keys') };
   const [main, foreign, secure] = await Promise.all([
     GroveCluster.start({
@@ -49,21 +51,24 @@ export async function startTestClusters({ signer, file }: TestCredentials): Prom
     GroveCluster.start({
       name: 'conformance-tls',
       replicas: 1,
-      flags: { 'client-tls-cert': file('cert'), 'client-tls-key': file('key'), 'client-tls-ca': file('ca') },
+      flags: { ...superuser.flags, 'client-tls-cert': file('cert'), 'client-tls-key': file('key'), 'client-tls-ca': file('ca') },
     }),
   ]);
-  const admin = await connect({ endpoints: main.endpoints(), auth: superuser.auth, sessionTimeoutMs: 40_000 });
-  await createPolicy(admin, {
+  const asSuperuser = { auth: superuser.auth, sessionTimeoutMs: 40_000 };
+  const admin = await connect({ endpoints: main.endpoints(), ...asSuperuser });
+  const secureAdmin = await connect({ endpoints: secure.endpoints(), tls: { caFile: file('ca') }, ...asSuperuser });
+  const policy: AccessPolicy = {
     anonymous: true,
     users: [await newUser(ANN.user, ANN.password)],
     roles: [{ name: 'admin', members: ['oidc:operator'] }],
     rules: [{ path: '/', who: 'world:anyone', allow: ['read', 'write', 'create', 'delete', 'admin'] }],
-  });
+  };
+  await Promise.all([admin, secureAdmin].map((each) => createPolicy(each, policy)));
   const close = async (): Promise<void> => {
-    await admin.close();
+    await Promise.all([admin.close(), secureAdmin.close()]);
     await Promise.all([main, foreign, secure].map((cluster) => cluster.close()));
   };
-  return { main, foreign, secure, admin, signer, file, close };
+  return { main, foreign, secure, admin, secureAdmin, authority, signer, file, close };
 }
 
 /** Starts one replica that refuses anonymous clients. */

@@ -21,6 +21,7 @@ func open(ctx context.Context, r *request) (*grove.Client, error) {
 	config := grove.Config{
 		Endpoints: r.Endpoints, Chroot: r.Chroot, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
 		ClientName: r.ClientName, SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond, AllowReadOnly: r.AllowReadOnly,
+		RetryTimeout: time.Duration(r.RetryTimeoutMs) * time.Millisecond,
 	}
 	if len(r.Endpoints) == 0 {
 		config.Endpoints = nil

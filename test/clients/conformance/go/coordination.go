@@ -16,7 +16,9 @@ var errRejected = errors.New("the item was rejected")
 func (c *client) coordinate(ctx context.Context, r *request) (object, error) {
 	switch r.Op {
 	case "lock":
-		return c.lock(ctx, r)
+		return enter(ctx, r, func(ctx context.Context, b *block) error { return c.withLock(ctx, r, b.hold) })
+	case "nestedLock":
+		return nil, c.nestedLock(ctx, r)
 	case "contend":
 		return c.contend(ctx, r)
 	case "leader":
@@ -124,7 +126,7 @@ func reportLoss(held context.Context, handle int64) (stop func() bool) {
 	})
 }
 
-func (c *client) lock(ctx context.Context, r *request) (object, error) {
+func (c *client) withLock(ctx context.Context, r *request, work func(context.Context, *grove.Lock) error) error {
 	var naming grove.ElectionOption
 	if r.Naming == "kazoo" {
 		naming = grove.KazooNaming()
@@ -133,17 +135,34 @@ func (c *client) lock(ctx context.Context, r *request) (object, error) {
 	when(&options, r.Kind == "read", grove.ForReading())
 	when(&options, r.Kind == "write", grove.ForWriting())
 	when(&options, r.Kind == "semaphore", grove.Permits(r.Permits))
-	return enter(ctx, r, func(ctx context.Context, b *block) error {
-		if r.Kind != "leader" {
-			return c.WithLock(ctx, r.Path, b.hold, options...)
+	if r.WaitMs != nil {
+		options = append(options, grove.MaxWait(time.Duration(*r.WaitMs)*time.Millisecond))
+	}
+	if r.Kind != "leader" {
+		return c.WithLock(ctx, r.Path, work, options...)
+	}
+	leadership, err := c.CampaignWith(ctx, r.Path, r.Data, naming)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(work(leadership.Context(), leadership), leadership.Unlock())
+}
+
+func (c *client) nestedLock(ctx context.Context, r *request) error {
+	var inHolder context.Context
+	acquireInner := func() error {
+		return c.withLock(inHolder, r.Inner, func(context.Context, *grove.Lock) error { return nil })
+	}
+	err := c.withLock(ctx, r.Outer, func(held context.Context, _ *grove.Lock) error {
+		if inHolder = context.WithoutCancel(held); r.AfterRelease {
+			return nil
 		}
-		leadership, err := c.CampaignWith(ctx, r.Path, r.Data, naming)
-		if err != nil {
-			return err
-		}
-		b.hold(leadership.Context(), leadership)
-		return leadership.Unlock()
+		return acquireInner()
 	})
+	if err != nil || !r.AfterRelease {
+		return err
+	}
+	return acquireInner()
 }
 
 func (c *client) contend(ctx context.Context, r *request) (object, error) {

@@ -12,25 +12,26 @@ type object = map[string]any
 
 // request has the arguments of all operations. encoding/json matches names without regard to case.
 type request struct {
-	ID, Client, Request, Watch, Cache                         int64
-	Handle                                                    *int64
-	Op, Path, Prefix, Kind, Chroot, Naming                    string
-	TimeoutMs, ConnectTimeoutMs, SessionTimeoutMs             int64
-	Endpoints                                                 []string
-	ClusterID, ClientName, User, Password, Token              string
-	TLS                                                       *struct{ CAFile, CertFile, KeyFile, ServerName string }
-	Data, Cursor                                              []byte
-	Linearizable, Sequential, Parents, Resume                 bool
-	Subtree, BreakLocks, Recursive, Unobserved, States, Close bool
-	AllowReadOnly                                             bool
-	MinZxid, TTLMs, DelayMs, CountHard, BytesHard             int64
-	PageSize, Permits                                         int32
-	Waiters, Count                                            int
-	Priority                                                  *int
-	Version, Aversion                                         *int32
-	ExpectedMzxid                                             *int64
-	ACL                                                       []grove.ACL
-	Parts, Operations                                         []request
+	ID, Client, Request, Watch, Cache                             int64
+	Outer, Inner                                                  *request
+	Handle, WaitMs                                                *int64
+	Op, Path, Prefix, Kind, Chroot, Naming                        string
+	TimeoutMs, ConnectTimeoutMs, SessionTimeoutMs, RetryTimeoutMs int64
+	Endpoints                                                     []string
+	ClusterID, ClientName, User, Password, Token                  string
+	TLS                                                           *struct{ CAFile, CertFile, KeyFile, ServerName string }
+	Data, Cursor                                                  []byte
+	Linearizable, Sequential, Parents, Resume                     bool
+	Subtree, BreakLocks, Recursive, Unobserved, States, Close     bool
+	AllowReadOnly, Snapshots, AfterRelease                        bool
+	MinZxid, TTLMs, DelayMs, CountHard, BytesHard                 int64
+	PageSize, Permits                                             int32
+	Waiters, Count                                                int
+	Priority                                                      *int
+	Version, Aversion                                             *int32
+	ExpectedMzxid                                                 *int64
+	ACL                                                           []grove.ACL
+	Parts, Operations                                             []request
 }
 
 func encodeData(data []byte) string { return base64.StdEncoding.EncodeToString(data) }
@@ -66,7 +67,7 @@ func encodeError(err error) object {
 		encoded["name"] = "LOCKLOST"
 	case errors.Is(err, grove.ErrClosed):
 		encoded["name"] = "CLOSED"
-	case errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, grove.ErrOutcomeUnknown):
+	case errors.Is(err, grove.ErrLockBusy), errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, grove.ErrOutcomeUnknown):
 		encoded["name"] = "TIMEOUT"
 	case errors.Is(err, context.Canceled):
 		encoded["name"] = "CANCELLED"

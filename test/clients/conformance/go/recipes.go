@@ -35,11 +35,9 @@ func (c *client) recipe(ctx context.Context, r *request) (object, error) {
 func useHandle(handle any, r *request) (object, error) {
 	switch r.Op {
 	case "cached":
-		nodes := object{}
-		for _, node := range handle.(*grove.Cache).Nodes() {
-			nodes[node.Path] = encodeData(node.Data)
-		}
-		return object{"nodes": nodes}, nil
+		return object{"nodes": nodesOf(handle.(*grove.Cache))}, nil
+	case "inspect":
+		return inspect(handle, r.Path)
 	case "instances":
 		instances := handle.(*grove.Discovery).Instances()
 		return object{"instances": each(instances, func(node grove.Node) string { return encodeData(node.Data) })}, nil
@@ -59,6 +57,29 @@ func useHandle(handle any, r *request) (object, error) {
 		return nil, handle.(io.Closer).Close()
 	}
 	return nil, errUnknownOp
+}
+
+func nodesOf(cache *grove.Cache) object {
+	nodes := object{}
+	for _, node := range cache.Nodes() {
+		nodes[node.Path] = encodeData(node.Data)
+	}
+	return nodes
+}
+
+func inspect(handle any, path string) (object, error) {
+	status := object{"error": nil}
+	if err := handle.(interface{ Err() error }).Err(); err != nil {
+		status["error"] = encodeError(err)
+	}
+	if path == "" {
+		return status, nil
+	}
+	status["data"] = nil
+	if node, exists := handle.(*grove.Cache).Get(path); exists {
+		status["data"] = encodeData(node.Data)
+	}
+	return status, nil
 }
 
 func lookUp(handle any, path string) bool {
@@ -117,15 +138,19 @@ func (w *stoppableWatcher) report(handle int64) error {
 }
 
 func (c *client) cache(ctx context.Context, r *request) (*grove.Cache, error) {
-	var loaded atomic.Bool
-	defer loaded.Store(true)
-	return c.Cache(ctx, r.Path, grove.OnChange(func(change grove.Change) {
+	var loaded atomic.Pointer[grove.Cache]
+	cache, err := c.Cache(ctx, r.Path, grove.OnChange(func(change grove.Change) {
 		notification := object{"handle": r.ID, "event": "cacheChange", "path": change.Path, "data": encodeData(change.Data)}
 		if change.Deleted {
 			notification["data"] = nil
 		}
-		if loaded.Load() {
+		if cache := loaded.Load(); cache != nil {
+			if r.Snapshots {
+				notification["nodes"] = nodesOf(cache)
+			}
 			emit(notification)
 		}
 	}))
+	loaded.Store(cache)
+	return cache, err
 }

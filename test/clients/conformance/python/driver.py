@@ -34,10 +34,11 @@ class HeldLock:
 def _acquirer(client: Any, request: Json) -> Any:
     """Returns the call that acquires a lock, a queue item or a place in a group."""
     path = request["path"]
-    if request["op"] == "queueTake":
-        return client.queue(path).take
-    if request["op"] == "doubleBarrier":
-        return functools.partial(client.double_barrier, path, request["count"])
+    timeout = seconds(request, "waitMs" if "waitMs" in request else "timeoutMs")
+    if request.get("op") == "queueTake":
+        return functools.partial(client.queue(path).take, timeout=timeout)
+    if request.get("op") == "doubleBarrier":
+        return functools.partial(client.double_barrier, path, request["count"], timeout=timeout)
     method = {
         "exclusive": client.lock,
         "read": client.read_lock,
@@ -46,7 +47,7 @@ def _acquirer(client: Any, request: Json) -> Any:
         "leader": client.campaign,
     }[request.get("kind", "exclusive")]
     naming = {"naming": request["naming"]} if "naming" in request else {}
-    return functools.partial(method, path, data=data_of(request), **naming)
+    return functools.partial(method, path, data=data_of(request), timeout=timeout, **naming)
 
 
 class Driver:
@@ -107,6 +108,10 @@ class Driver:
                 waiters = (self._style.contend(client, request["path"], tally) for _ in range(request["waiters"]))
                 await asyncio.gather(*map(self._style.run_alone, waiters))
                 return {"acquired": len(tally.tokens), "overlaps": len(tally.overlaps)}
+            case "nestedLock":
+                outer, inner = (_acquirer(self._clients[request["client"]], request[key]) for key in ("outer", "inner"))
+                await self._style.run_alone(self._style.nest(outer, inner, request.get("afterRelease", False)))
+                return {}
             case "lock" | "queueTake" | "doubleBarrier":
                 return await self._hold(self._clients[request["client"]], request)
             case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lead" | "observeLeader":
@@ -220,7 +225,7 @@ class Driver:
                 self._handles[number] = await call(client.watch, path, with_data=True, recursive=True)
             case "cache":
                 self._handles[number] = cache = await call(client.cache, path)
-                self._spawn(self._report_cache_changes(number, cache.changes()))
+                self._spawn(self._report_cache_changes(number, cache.changes(), request.get("snapshots", False)))
             case "discover":
                 self._handles[number] = await call(client.discover, path)
             case "register":
@@ -239,7 +244,7 @@ class Driver:
         return {}
 
     async def _hold(self, client: Any, request: Json) -> Json:
-        acquire = functools.partial(_acquirer(client, request), timeout=seconds(request))
+        acquire = _acquirer(client, request)
         granted: Granted = concurrent.futures.Future()
         release: Granted = concurrent.futures.Future()
         block = self._spawn(self._style.hold(request["id"], acquire, granted, release))
@@ -264,7 +269,12 @@ class Driver:
             case "lookUp":
                 return {"found": sum(bool(random.choice(handle.instances)) for _ in range(request["count"]))}
             case "cached":
-                return {"nodes": {path: encode(node.data) for path, node in handle.snapshot().items()}}
+                return messages.nodes_json(handle)
+            case "inspect":
+                status = {"live": handle.live, "error": (error := handle.error) and messages.error_json(error)}
+                if "path" in request:
+                    status["data"] = (node := handle.get(request["path"])) and encode(node.data)
+                return status
             case "instances":
                 return {"instances": [encode(instance.data) for instance in handle.instances]}
             case "held":
@@ -298,12 +308,16 @@ class Driver:
             if resume and isinstance(error, grovekeeper.NoAuthError):
                 self._spawn(self._report_events(number, resume))
 
-    async def _report_cache_changes(self, number: int, changes: Any) -> None:
+    async def _report_cache_changes(self, number: int, changes: Any, snapshots: bool) -> None:
         def report(change: grovekeeper.CacheChange) -> None:
             data = change.node and encode(change.node.data)
-            emit({"handle": number, "event": "cacheChange", "path": change.path, "data": data})
+            nodes = messages.nodes_json(self._handles[number]) if snapshots else {}
+            emit({"handle": number, "event": "cacheChange", "path": change.path, "data": data, **nodes})
 
-        await self._style.each(changes, report)
+        try:
+            await self._style.each(changes, report)
+        except grovekeeper.GroveError as error:
+            emit({"handle": number, "event": "failed", "error": messages.error_json(error)})
 
 
 def main() -> int:

@@ -38,6 +38,7 @@ def connect_options(request: Json) -> Json:
         "endpoints": request["endpoints"] or None,
         "chroot": request.get("chroot"),
         "session_timeout": seconds(request, "sessionTimeoutMs"),
+        "timeout": seconds(request, "retryTimeoutMs"),
         "connect_timeout": seconds(request, "connectTimeoutMs"),
         "allow_read_only": request.get("allowReadOnly"),
         "cluster_id": request.get("clusterId"),
@@ -116,7 +117,7 @@ def result_json(result: op.Result) -> Json:
 
 def error_json(error: BaseException) -> Json:
     if not isinstance(error, grovekeeper.GroveError):
-        return {"name": "OTHER", "message": repr(error)}
+        return {"name": "BADARGUMENTS" if isinstance(error, ValueError) else "OTHER", "message": repr(error)}
     names = {grovekeeper.TlsError: "OTHER", grovekeeper.ReadOvertakenError: "OVERTAKEN"}
     described: Json = {"name": names.get(type(error), type(error).code), "message": str(error)}
     if error.path:
@@ -124,6 +125,10 @@ def error_json(error: BaseException) -> Json:
     if error.part is not None:
         described["part"] = error.part
     return described
+
+
+def nodes_json(cache: Any) -> Json:
+    return {"nodes": {path: encode(node.data) for path, node in cache.snapshot().items()}}
 
 
 def leader_json(leader: grovekeeper.Holder | None) -> Json:

@@ -111,6 +111,13 @@ class Blocking:
         if candidacy.is_leading:
             await candidacy.campaigns
 
+    async def nest(self, outer: Callable[[], Any], inner: Callable[[], Any], after_release: bool) -> None:
+        with contextlib.ExitStack() as held:
+            held.enter_context(outer())
+            if after_release:
+                held.close()
+            held.enter_context(inner())
+
     async def contend(self, client: Any, path: str, tally: Tally) -> None:
         with client.lock(path) as lock, tally.holding(lock.token):
             time.sleep(0)
@@ -166,6 +173,13 @@ class Asyncio:
     async def resign(self, candidacy: Candidacy) -> None:
         candidacy.campaigns.cancel()
         await asyncio.wait([candidacy.campaigns])
+
+    async def nest(self, outer: Callable[[], Any], inner: Callable[[], Any], after_release: bool) -> None:
+        async with contextlib.AsyncExitStack() as held:
+            await held.enter_async_context(outer())
+            if after_release:
+                await held.aclose()
+            await held.enter_async_context(inner())
 
     async def contend(self, client: Any, path: str, tally: Tally) -> None:
         async with client.lock(path) as lock:

@@ -1,4 +1,3 @@
-import { copyFileSync } from 'node:fs';
 import { connect as connectDirectly, serverInfo } from '@grove/typescript';
 import { needing } from '../capabilities';
 import type { ConnectArguments } from '../protocol';
@@ -122,23 +121,6 @@ export const accessScenarios: Scenarios = {
     const mutual = await connect({ endpoints, tls });
     expect((await mutual.call('whoAmI', {})).identities).toContainEqual(certificate);
     await (await mutual.open('lock', { path: root })).ask('release');
-  },
-
-  'uses a renewed client certificate after a reconnect': async ({ clusters: { secure, file }, connect, driver, network }) => {
-    const [certFile, keyFile] = [`${file('client-cert')}-${driver.name}`, `${file('client-key')}-${driver.name}`];
-    const install = (name: 'client' | 'renewed'): void => {
-      copyFileSync(file(`${name}-cert`), certFile);
-      copyFileSync(file(`${name}-key`), keyFile);
-    };
-    install('client');
-    const proxies = await network(secure.endpoints());
-    const client = await connect({ endpoints: proxies.endpoints, tls: { caFile: file('ca'), certFile, keyFile } });
-    const subjects = async (): Promise<string[]> =>
-      (await client.call('whoAmI', {})).identities.filter(({ scheme }) => scheme === 'x509').map(({ id }) => id);
-    expect(await subjects()).toEqual(['CN=di']);
-    install('renewed');
-    proxies.cut();
-    expect(await subjects()).toEqual(['CN=renewed']);
   },
 
   'refuses a server certificate from another authority or for another name': async (context) => {

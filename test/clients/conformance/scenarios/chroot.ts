@@ -20,6 +20,23 @@ export const chrootScenarios: Scenarios = {
     await failure(client.call('getData', { path: 'le' }), 'BADARGUMENTS', 'OTHER');
   },
 
+  'NONODE names the chroot if the path begins with the chroot': async ({ connect, root: chroot }) => {
+    const client = await connect({ chroot });
+    await client.call('create', { path: '/a', data: '' });
+    const path = `${chroot}/a`;
+    for (const request of [
+      client.call('getData', { path }),
+      client.call('getChildren', { path }),
+      client.call('setData', { path, data: '' }),
+      client.call('create', { path: `${path}/b`, data: '' }),
+      client.call('multi', { parts: [{ op: 'delete', path }] }),
+    ]) {
+      const { message } = await failure(request, 'NONODE');
+      expect(message).toContain('chroot');
+      expect(message.replace(path, '')).toContain(chroot);
+    }
+  },
+
   'a suffix of the endpoints is a chroot for watches, caches and recipes': async ({ admin, clusters, connect, root }) => {
     const endpoints = clusters.main.endpoints().map((endpoint, at, all) => (at === all.length - 1 ? `${endpoint}${root}/app` : endpoint));
     await admin.create(`${root}/app`, '');

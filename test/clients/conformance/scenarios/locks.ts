@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { until } from '../../../cluster/until';
 import { needing } from '../capabilities';
-import { Driver, EVENTUALLY_MS, fromBase64, type Client, type Handle } from '../driver';
+import { EVENTUALLY_MS, fromBase64, type Client, type Handle } from '../driver';
 import { AT_ONCE_MS, childCount, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 import { FOREIGN_REQUESTS_PER_SECOND } from '../test-clusters';
 
@@ -67,20 +67,15 @@ export const lockScenarios: Scenarios = {
     expect(await childCount(admin, path)).toBe(0);
   },
 
-  'Ctrl-C ends a waiter and a holder at once, and leaves no lock node': async ({ admin, clusters, program, root }) => {
-    const start = (): Driver => new Driver(program, ['hold', JSON.stringify({ endpoints: clusters.main.endpoints() }), root]);
-    const programs = [start(), start()];
-    try {
-      const holder = await until('a holder', EVENTUALLY_MS, () => programs.find((each) => each.received(0, 'held').length > 0));
-      await eventually(() => childCount(admin, root), 2);
-      for (const [index, each] of [...programs.filter((other) => other !== holder), holder].entries()) {
-        each.signal('SIGINT');
-        await eventually(() => each.received(0, 'interrupted').length, 1, AT_ONCE_MS);
-        expect(await each.end()).toBe(130);
-        expect(await childCount(admin, root)).toBe(1 - index);
-      }
-    } finally {
-      for (const each of programs) each.signal('SIGKILL');
+  'Ctrl-C ends a waiter and a holder at once, and leaves no lock node': async ({ admin, clusters, startDriver, root }) => {
+    const programs = upTo(2).map(() => startDriver(['hold', JSON.stringify({ endpoints: clusters.main.endpoints() }), root]));
+    const holder = await until('a holder', EVENTUALLY_MS, () => programs.find((each) => each.received(0, 'held').length > 0));
+    await eventually(() => childCount(admin, root), 2);
+    for (const [index, each] of [...programs.filter((other) => other !== holder), holder].entries()) {
+      each.signal('SIGINT');
+      await eventually(() => each.received(0, 'interrupted').length, 1, AT_ONCE_MS);
+      expect(await each.end()).toBe(130);
+      expect(await childCount(admin, root)).toBe(1 - index);
     }
   },
 

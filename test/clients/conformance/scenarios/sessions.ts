@@ -1,7 +1,8 @@
-import { listSessions, terminateSession } from '@grove/typescript';
+import { listSessions, terminateSession, type SessionDetails } from '@grove/typescript';
 import { superuser } from '../../../cluster/superuser';
 import { needing } from '../capabilities';
-import { childCount, eventually, failure, type Scenarios } from '../scenario';
+import { EVENTUALLY_MS } from '../driver';
+import { SHORT_SESSION_MS, childCount, eventually, failure, type Scenarios } from '../scenario';
 
 const TIMED_OUT = ['TIMEOUT', 'OPERATIONTIMEOUT', 'CONNECTIONLOSS'];
 
@@ -29,18 +30,49 @@ export const sessionScenarios: Scenarios = {
     await client.awaitEvents('sessionLost');
   },
 
-  'a holder learns that an operator has closed its session': needing('sessionStream', async (context) => {
-    const { admin, clusters, connect, driver, root: path } = context;
+  'a holder learns that an operator has closed its session': async ({ admin, clusters, connect, root: path }) => {
     const lock = await (await connect({ sessionTimeoutMs: 4_000 })).open('lock', { path });
     const [name] = (await admin.getChildren(path, { consistency: 'linearizable' })).children;
     const { stat } = await admin.getData(`${path}/${name}`);
     await terminateSession(clusters.main.endpoint(1), stat.ownerSessionId, { auth: superuser.auth });
     await lock.awaitEvents('lost');
     const { message } = await failure(lock.ask('release'), 'LOCKLOST');
-    expect(message).not.toMatch(/unreachable|paused/);
-    // The TypeScript recipes report only the state of the session.
-    if (driver.name !== 'typescript') expect(message).toContain('an operator has closed the session');
-  }),
+    expect(message).toContain('was closed');
+    expect(message).not.toMatch(/unreachable|paused|stalled|confirm/);
+  },
+
+  'after a freeze that outlasts its sessions, a client continues, and blames the stall for its lost lock': async (context) => {
+    const { admin, clusters, startDriver, root } = context;
+    const [driver, endpoint] = [startDriver(), clusters.main.endpoint(1)];
+    const timeouts = { sessionTimeoutMs: SHORT_SESSION_MS, retryTimeoutMs: SHORT_SESSION_MS, connectTimeoutMs: EVENTUALLY_MS };
+    const options = { endpoints: [endpoint], clientName: root, ...timeouts };
+    const [holder, client] = [await driver.connect(options), await driver.connect(options)];
+    const [path, guarded, unguarded] = [`${root}/config`, `${root}/guarded`, `${root}/unguarded`];
+    await client.call('create', { path, data: 'old' });
+    const cache = await client.open('cache', { path });
+    const lock = await holder.open('lock', { path: `${root}/lock` });
+    const sessions = (): Promise<readonly SessionDetails[]> => listSessions(endpoint, {}, { auth: superuser.auth });
+    const ids = (await sessions()).flatMap(({ clientName, sessionId }) => (clientName === root ? [sessionId] : []));
+    expect(ids).not.toEqual([]);
+    driver.signal('SIGSTOP');
+    await eventually(async () => (await sessions()).filter(({ sessionId }) => ids.includes(sessionId)), []);
+    await admin.setData(path, 'new');
+    // These requests are the first thing that the driver reads after it wakes.
+    const [status, held] = [cache.ask('inspect', { path }), lock.ask('held')];
+    const read = client.call('getData', { path, linearizable: true });
+    const write = client.call('create', { path: unguarded, data: '' });
+    const lateWrite = holder.call('create', { path: guarded, data: '' });
+    driver.signal('SIGCONT');
+    expect(await status).not.toMatchObject({ live: true, data: 'old' });
+    expect(await held).toMatchObject({ held: false });
+    expect([await read, await write]).toMatchObject([{ data: 'new' }, { path: unguarded }]);
+    await failure(lateWrite, 'LOCKEXPIRED', ...(driver.name === 'typescript' ? ['SESSIONEXPIRED', 'OUTCOMEUNKNOWN'] : []));
+    expect(await admin.exists(guarded, { consistency: 'linearizable' })).toBeNull();
+    await eventually(async () => ({ live: true, ...(await cache.ask('inspect', { path })) }), { live: true, error: null, data: 'new' });
+    const { message } = await failure(lock.ask('release'), 'LOCKLOST');
+    expect(message).toContain('stalled');
+    expect(message).toMatch(/\d ?(m?s|seconds)\b/);
+  },
 
   'calls, watches and caches continue after an operator has closed the session': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, driver, network, root: path } = context;

@@ -10,7 +10,7 @@ async function changesOf(watch: Handle, count: number, root: string): Promise<st
 }
 
 /** Returns the contents of a cache, with paths relative to `root`. */
-async function contentsOf(cache: Handle, root: string): Promise<Record<string, string>> {
+export async function contentsOf(cache: Handle, root: string): Promise<Record<string, string>> {
   const { nodes } = await cache.ask('cached');
   return Object.fromEntries(Object.entries(nodes).map(([path, data]) => [path.replace(root, '.'), fromBase64(data)]));
 }
@@ -95,6 +95,17 @@ export const watchScenarios: Scenarios = {
     await admin.create(path, 'again');
     await eventually(() => contentsOf(cache, path), { '.': 'again' });
     await cache.ask('stop');
+  },
+
+  'a watch without an error handler does not end silently': async ({ admin, network, startDriver, together, root, sharedRoot }) => {
+    const [driver, proxies] = [startDriver(), await network()];
+    const client = await driver.connect({ endpoints: proxies.endpoints, sessionTimeoutMs: 40_000 });
+    const watch = await client.open('watch', { path: root, recursive: true, unattended: true });
+    proxies.partition();
+    await admin.create(`${root}/missed`, '');
+    await together(() => overflowHistory(admin, `${sharedRoot}/filler`));
+    proxies.heal();
+    await eventually(() => JSON.stringify(watch.received('failed')) + driver.stderr, expect.stringContaining('COMPACTED'));
   },
 
   'P7: after the history is compacted, a watch reports COMPACTED and a cache reloads': async (context) => {

@@ -30,6 +30,7 @@ const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<un
 };
 
 function connect({ user, password = '', token, endpoints, ...options }: ConnectArguments): Promise<Recipes> {
+  delete options.retryTimeoutMs;
   return connectRecipes({
     ...options,
     ...(endpoints.length > 0 && { endpoints }),

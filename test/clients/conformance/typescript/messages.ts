@@ -35,6 +35,7 @@ export function reportOf(error: unknown, grove?: Recipes): ErrorReport {
   if (error instanceof HoldLostError) return { name: 'LOCKLOST', message };
   if (error instanceof WaitTimeoutError || error.name === 'TimeoutError') return { name: 'TIMEOUT', message };
   if (error.name === 'AbortError') return { name: 'CANCELLED', message };
+  if (error instanceof TypeError || error instanceof RangeError) return { name: 'BADARGUMENTS', message };
   if (!(error instanceof GroveError)) return { name: 'OTHER', message };
   if (error instanceof ReadOvertakenError) return { name: 'OVERTAKEN', message, path: error.path };
   if (grove?.closing.aborted === true) return { name: 'CLOSED', message };

@@ -1,6 +1,7 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { WatchStream } from '@grove/typescript';
-import { HoldLostError, type Cache, type Hold } from '@grove/typescript/recipes';
-import type { ClientOperations, HandleResults } from '../protocol';
+import { HoldLostError, type Cache, type Hold, type Recipes } from '@grove/typescript/recipes';
+import type { ErrorReport, HandleResults, LockRequest } from '../protocol';
 import { bytes, reportOf, send, type Call, type Handlers } from './messages';
 
 const EVENT_TYPES = { created: 'created', dataChanged: 'changed', deleted: 'deleted', childrenChanged: 'children' };
@@ -15,6 +16,19 @@ function countHits(count: number, isHit: (round: number) => boolean): HandleResu
   return { found };
 }
 
+function nodesOf(cache: Cache): Record<string, Uint8Array> {
+  return Object.fromEntries([...cache.values()].map(({ path, data }) => [path, data]));
+}
+
+/** Returns a function that reports whether a cache or discovery is live, and otherwise its latest failure. */
+function followStatus(grove: Recipes, path: string, view: { readonly isLive: boolean }): () => HandleResults['inspect'] {
+  let error: ErrorReport | null = null;
+  grove.onEvent((event) => {
+    if (event.type === 'failed' && event.path === path) error = reportOf(event.error);
+  });
+  return () => (view.isLive ? { live: true, error: null } : { live: false, error });
+}
+
 async function forwardEvents(handle: number, stream: WatchStream, resume: boolean): Promise<void> {
   try {
     for await (const { type, path, zxid, data = '', cursor } of stream)
@@ -27,12 +41,12 @@ async function forwardEvents(handle: number, stream: WatchStream, resume: boolea
 }
 
 function withLock(
-  { path, kind, permits = 0, data = '', naming }: ClientOperations['lock'][0],
+  { path, kind, permits = 0, data = '', naming, waitMs }: LockRequest,
   call: Call,
   work: (hold: Hold) => Promise<void>,
 ): Promise<void> {
   const { grove, signal } = call;
-  const options = { signal, ...(naming !== undefined && { naming }) };
+  const options = { signal, ...(naming !== undefined && { naming }), ...(waitMs !== undefined && { timeoutMs: waitMs }) };
   if (kind === 'read') return grove.readLock(path, work, options);
   if (kind === 'write') return grove.writeLock(path, work, options);
   if (kind === 'semaphore') return grove.semaphore(path, permits, work, options);
@@ -40,8 +54,13 @@ function withLock(
   return grove.lock(path, work, options);
 }
 
-export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'> = {
-  watch: async ({ path, recursive = false, cursor, resume = false }, { id, grove, signal }) => {
+export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 'nestedLock' | 'leader' | 'register'> = {
+  watch: async ({ path, recursive = false, cursor, resume = false, unattended = false }, { id, grove, signal }) => {
+    if (unattended) {
+      const watch = await grove.client.addWatch(path, () => undefined, { recursive, signal });
+      handles.set(id, { stop: () => watch.remove() });
+      return {};
+    }
     const stream = grove.client.watchStream(path, {
       recursive,
       withData: true,
@@ -55,12 +74,22 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
     void forwardEvents(id, stream, resume);
     return {};
   },
-  cache: async ({ path }, { id, grove, signal }) => {
+  cache: async ({ path, snapshots = false }, { id, grove, signal }) => {
     const cache = await grove.cache(path, { signal });
     caches.set(id, cache);
-    cache.onChange((change) => send({ handle: id, event: 'cacheChange', path: change.path, data: change.znode?.data ?? null }));
+    cache.onChange((change) =>
+      send({
+        handle: id,
+        event: 'cacheChange',
+        path: change.path,
+        data: change.znode?.data ?? null,
+        ...(snapshots && { nodes: nodesOf(cache) }),
+      }),
+    );
+    const status = followStatus(grove, path, cache);
     handles.set(id, {
-      cached: () => ({ nodes: Object.fromEntries([...cache.values()].map((znode) => [znode.path, znode.data])) }),
+      cached: () => ({ nodes: nodesOf(cache) }),
+      inspect: (read: { path?: string }) => ({ ...status(), ...(read.path !== undefined && { data: cache.get(read.path)?.data ?? null }) }),
       lookUp: (read: { path: string; count: number }) =>
         countHits(read.count, () => cache.get(read.path) !== undefined && cache.children(read.path).length > 0),
       stop: () => cache.close(),
@@ -70,6 +99,7 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
   discover: async ({ path }, { id, grove, signal }) => {
     const discovery = await grove.discover(path, { signal });
     handles.set(id, {
+      inspect: followStatus(grove, path, discovery),
       instances: () => ({ instances: discovery.instances.map(({ data }) => data) }),
       lookUp: ({ count }: { count: number }) =>
         countHits(count, (round) => {
@@ -101,6 +131,16 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
       });
       finished.catch(failed);
     }),
+  nestedLock: async ({ outer, inner, afterRelease = false }, call) => {
+    const acquireInner = (): Promise<void> => withLock(inner, call, () => Promise.resolve());
+    let inHolder = AsyncLocalStorage.snapshot();
+    await withLock(outer, call, async () => {
+      inHolder = AsyncLocalStorage.snapshot();
+      if (!afterRelease) await acquireInner();
+    });
+    if (afterRelease) await inHolder(acquireInner);
+    return {};
+  },
   leader: async ({ path }, { grove, signal }) => ({ leader: await grove.leader(path, { signal }) }),
   register: async ({ path, data }, { id, grove, signal }) => {
     const registration = await grove.register(path, bytes(data), { signal });

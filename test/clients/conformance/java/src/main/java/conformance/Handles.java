@@ -24,18 +24,7 @@ final class Handles {
         Optional<? extends AutoCloseable> opened = switch (request.text("op")) {
             case "watch" ->
                 Optional.of(follow(znodes.watch(path, request.flag("recursive"), request.text("cursor")), request));
-            case "cache" ->
-                Optional.of(znodes.cache(
-                        path,
-                        (changed, node) -> Output.write(
-                                "handle",
-                                id,
-                                "event",
-                                "cacheChange",
-                                "path",
-                                changed,
-                                "data",
-                                node.map(Node::data).orElse(null))));
+            case "cache" -> Optional.of(znodes.cache(path, (changed, node) -> reportChange(request, changed, node)));
             case "discover" -> Optional.of(client.discover(path));
             case "lead" -> Optional.of(client.elect(path, request.data(), leadership -> lead(id, leadership)));
             case "observeLeader" ->
@@ -73,11 +62,8 @@ final class Handles {
                 ((HeldItem) handle).end(false);
                 yield object();
             }
-            case "cached" -> {
-                Map<String, String> nodes = new HashMap<>();
-                ((Cache) handle).nodes().forEach(node -> nodes.put(node.path(), Output.base64(node.data())));
-                yield object("nodes", nodes);
-            }
+            case "cached" -> object("nodes", nodesOf((Cache) handle));
+            case "inspect" -> inspect(handle, request);
             case "lookUp" -> {
                 String path = request.path();
                 var rounds = IntStream.range(0, request.number("count"));
@@ -100,6 +86,28 @@ final class Handles {
                 yield object();
             }
         };
+    }
+
+    private static Map<String, String> nodesOf(Cache cache) {
+        Map<String, String> nodes = new HashMap<>();
+        cache.nodes().forEach(node -> nodes.put(node.path(), Output.base64(node.data())));
+        return nodes;
+    }
+
+    private static void reportChange(Request request, String path, Optional<Node> node) {
+        byte[] data = node.map(Node::data).orElse(null);
+        var nodes = request.flag("snapshots") ? nodesOf((Cache) OPEN.get(request.id())) : Map.of();
+        Output.write("handle", request.id(), "event", "cacheChange", "path", path, "data", data, "nodes", nodes);
+    }
+
+    private static Object inspect(AutoCloseable handle, Request request) {
+        var error = handle instanceof Cache cache ? cache.error() : ((Discovery) handle).error();
+        var status = object("error", error.map(Output::error).orElse(null));
+        if (request.has("path")) {
+            var node = ((Cache) handle).get(request.path());
+            status.putAll(object("data", node.map(Node::data).orElse(null)));
+        }
+        return status;
     }
 
     private static boolean lookUp(AutoCloseable handle, String path, int round) {
@@ -125,10 +133,22 @@ final class Handles {
             case "semaphore" -> LockKind.semaphore(request.number("permits"));
             default -> LockKind.EXCLUSIVE;
         };
-        return request.has("timeoutMs")
-                ? client.tryLock(
-                        request.path(), kind, request.duration("timeoutMs").orElseThrow())
+        var wait = request.duration("waitMs").or(() -> request.duration("timeoutMs"));
+        return wait.isPresent()
+                ? client.tryLock(request.path(), kind, wait.get())
                 : Optional.of(client.lock(request.path(), kind));
+    }
+
+    static void nestLocks(GroveClient client, Request request) throws InterruptedException {
+        Lock outer = lock(client, request.object("outer")).orElseThrow();
+        try {
+            if (request.flag("afterRelease")) {
+                outer.close();
+            }
+            lock(client, request.object("inner")).orElseThrow(Busy::new).close();
+        } finally {
+            outer.close();
+        }
     }
 
     private static void lead(int id, Lock leadership) throws InterruptedException {

@@ -90,6 +90,7 @@ public final class Main {
             case "leader" -> {
                 return object("leader", Handles.describe(client.leader(request.path())));
             }
+            case "nestedLock" -> Handles.nestLocks(client, request);
             case "contend" -> {
                 return Contention.run(client, request.path(), request.number("waiters"));
             }

@@ -37,8 +37,13 @@ final class Output {
 
     static Map<String, Object> error(Throwable error) {
         if (!(error instanceof GroveException failure)) {
-            String name = error instanceof InterruptedException ? "CANCELLED" : "OTHER";
-            return object("name", error instanceof Handles.Busy ? "TIMEOUT" : name, "message", error.toString());
+            String name = switch (error) {
+                case InterruptedException _ -> "CANCELLED";
+                case Handles.Busy _ -> "TIMEOUT";
+                case IllegalArgumentException _ -> "BADARGUMENTS";
+                default -> "OTHER";
+            };
+            return object("name", name, "message", error.toString());
         }
         var report = object("name", failure.code(), "message", failure.getMessage(), "path", failure.path());
         failure.part().ifPresent(part -> report.put("part", part));
