@@ -182,6 +182,17 @@ type HoldRequest struct {
 	// LeaderLatch waits for; without this field, a LeaderLatch on the same path is refused (feature level 8). Only the
 	// value in the first call is used.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
+	// If true, the lock node gets a name that kazoo waits for, instead of Curator's, and the missing znodes of `path` are
+	// persistent, because kazoo does not expect their deletion. Not for a semaphore or an instance. Only the value in the
+	// first call is used (feature level 9).
+	KazooNaming bool `protobuf:"varint,11,opt,name=kazoo_naming,json=kazooNaming,proto3" json:"kazoo_naming,omitempty"`
+	// The ACL of the znodes that the call creates. If empty, they get that of their nearest existing ancestor (feature
+	// level 9).
+	Acl []*Acl `protobuf:"bytes,12,rep,name=acl,proto3" json:"acl,omitempty"`
+	// True if the caller keeps the session in `call` alive by other means, such as a Session stream. The call then does
+	// not renew the session, so `wait_ms` can be up to 60 seconds, and `valid_ms` and `next_call_ms` are 0. The lock is
+	// valid while the session is, until its lock node is deleted (feature level 9).
+	KeepsSessionAlive bool `protobuf:"varint,13,opt,name=keeps_session_alive,json=keepsSessionAlive,proto3" json:"keeps_session_alive,omitempty"`
 	// The caller's credentials, and two options that require feature level 8. The other fields are ignored.
 	// - `session_id` and `session_secret`, the same in every call: this session owns the lock node, and each call renews
 	//   it. The node lasts until it is released or the session ends. If the session was opened with a password, the call
@@ -288,6 +299,27 @@ func (x *HoldRequest) GetRelease() bool {
 func (x *HoldRequest) GetElection() bool {
 	if x != nil {
 		return x.Election
+	}
+	return false
+}
+
+func (x *HoldRequest) GetKazooNaming() bool {
+	if x != nil {
+		return x.KazooNaming
+	}
+	return false
+}
+
+func (x *HoldRequest) GetAcl() []*Acl {
+	if x != nil {
+		return x.Acl
+	}
+	return nil
+}
+
+func (x *HoldRequest) GetKeepsSessionAlive() bool {
+	if x != nil {
+		return x.KeepsSessionAlive
 	}
 	return false
 }
@@ -1692,7 +1724,7 @@ var File_grove_v1_recipe_proto protoreflect.FileDescriptor
 
 const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\n" +
-	"\x15grove/v1/recipe.proto\x12\bgrove.v1\x1a\x1bgrove/v1/coordination.proto\"\xc4\x02\n" +
+	"\x15grove/v1/recipe.proto\x12\bgrove.v1\x1a\x1bgrove/v1/coordination.proto\"\xb8\x03\n" +
 	"\vHoldRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12&\n" +
@@ -1705,7 +1737,10 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\await_ms\x18\b \x01(\x05R\x06waitMs\x12\x18\n" +
 	"\arelease\x18\t \x01(\bR\arelease\x12\x1a\n" +
 	"\belection\x18\n" +
-	" \x01(\bR\belection\x12)\n" +
+	" \x01(\bR\belection\x12!\n" +
+	"\fkazoo_naming\x18\v \x01(\bR\vkazooNaming\x12\x1f\n" +
+	"\x03acl\x18\f \x03(\v2\r.grove.v1.AclR\x03acl\x12.\n" +
+	"\x13keeps_session_alive\x18\r \x01(\bR\x11keepsSessionAlive\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\a\n" +
 	"\x05_data\"\x9b\x02\n" +
 	"\fHoldResponse\x12)\n" +
@@ -1882,49 +1917,50 @@ var file_grove_v1_recipe_proto_goTypes = []any{
 	(*EnterBarrierResponse)(nil),  // 16: grove.v1.EnterBarrierResponse
 	(*LeaveBarrierRequest)(nil),   // 17: grove.v1.LeaveBarrierRequest
 	(*LeaveBarrierResponse)(nil),  // 18: grove.v1.LeaveBarrierResponse
-	(*CallOptions)(nil),           // 19: grove.v1.CallOptions
-	(*Acl)(nil),                   // 20: grove.v1.Acl
+	(*Acl)(nil),                   // 19: grove.v1.Acl
+	(*CallOptions)(nil),           // 20: grove.v1.CallOptions
 	(*MultiPart)(nil),             // 21: grove.v1.MultiPart
 }
 var file_grove_v1_recipe_proto_depIdxs = []int32{
 	0,  // 0: grove.v1.HoldRequest.kind:type_name -> grove.v1.HoldKind
-	19, // 1: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
-	1,  // 2: grove.v1.HoldResponse.state:type_name -> grove.v1.HoldState
-	19, // 3: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
-	5,  // 4: grove.v1.FollowHoldersResponse.holders:type_name -> grove.v1.Holder
-	20, // 5: grove.v1.PutItemRequest.acl:type_name -> grove.v1.Acl
-	19, // 6: grove.v1.PutItemRequest.call:type_name -> grove.v1.CallOptions
-	20, // 7: grove.v1.TakeItemRequest.acl:type_name -> grove.v1.Acl
-	19, // 8: grove.v1.TakeItemRequest.call:type_name -> grove.v1.CallOptions
-	1,  // 9: grove.v1.TakeItemResponse.state:type_name -> grove.v1.HoldState
-	21, // 10: grove.v1.CompleteItemRequest.parts:type_name -> grove.v1.MultiPart
-	19, // 11: grove.v1.CompleteItemRequest.call:type_name -> grove.v1.CallOptions
-	19, // 12: grove.v1.ReleaseItemRequest.call:type_name -> grove.v1.CallOptions
-	20, // 13: grove.v1.EnterBarrierRequest.acl:type_name -> grove.v1.Acl
-	19, // 14: grove.v1.EnterBarrierRequest.call:type_name -> grove.v1.CallOptions
-	1,  // 15: grove.v1.EnterBarrierResponse.state:type_name -> grove.v1.HoldState
-	19, // 16: grove.v1.LeaveBarrierRequest.call:type_name -> grove.v1.CallOptions
-	2,  // 17: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
-	4,  // 18: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
-	7,  // 19: grove.v1.RecipeService.PutItem:input_type -> grove.v1.PutItemRequest
-	9,  // 20: grove.v1.RecipeService.TakeItem:input_type -> grove.v1.TakeItemRequest
-	11, // 21: grove.v1.RecipeService.CompleteItem:input_type -> grove.v1.CompleteItemRequest
-	13, // 22: grove.v1.RecipeService.ReleaseItem:input_type -> grove.v1.ReleaseItemRequest
-	15, // 23: grove.v1.RecipeService.EnterBarrier:input_type -> grove.v1.EnterBarrierRequest
-	17, // 24: grove.v1.RecipeService.LeaveBarrier:input_type -> grove.v1.LeaveBarrierRequest
-	3,  // 25: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
-	6,  // 26: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
-	8,  // 27: grove.v1.RecipeService.PutItem:output_type -> grove.v1.PutItemResponse
-	10, // 28: grove.v1.RecipeService.TakeItem:output_type -> grove.v1.TakeItemResponse
-	12, // 29: grove.v1.RecipeService.CompleteItem:output_type -> grove.v1.CompleteItemResponse
-	14, // 30: grove.v1.RecipeService.ReleaseItem:output_type -> grove.v1.ReleaseItemResponse
-	16, // 31: grove.v1.RecipeService.EnterBarrier:output_type -> grove.v1.EnterBarrierResponse
-	18, // 32: grove.v1.RecipeService.LeaveBarrier:output_type -> grove.v1.LeaveBarrierResponse
-	25, // [25:33] is the sub-list for method output_type
-	17, // [17:25] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	19, // 1: grove.v1.HoldRequest.acl:type_name -> grove.v1.Acl
+	20, // 2: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 3: grove.v1.HoldResponse.state:type_name -> grove.v1.HoldState
+	20, // 4: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
+	5,  // 5: grove.v1.FollowHoldersResponse.holders:type_name -> grove.v1.Holder
+	19, // 6: grove.v1.PutItemRequest.acl:type_name -> grove.v1.Acl
+	20, // 7: grove.v1.PutItemRequest.call:type_name -> grove.v1.CallOptions
+	19, // 8: grove.v1.TakeItemRequest.acl:type_name -> grove.v1.Acl
+	20, // 9: grove.v1.TakeItemRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 10: grove.v1.TakeItemResponse.state:type_name -> grove.v1.HoldState
+	21, // 11: grove.v1.CompleteItemRequest.parts:type_name -> grove.v1.MultiPart
+	20, // 12: grove.v1.CompleteItemRequest.call:type_name -> grove.v1.CallOptions
+	20, // 13: grove.v1.ReleaseItemRequest.call:type_name -> grove.v1.CallOptions
+	19, // 14: grove.v1.EnterBarrierRequest.acl:type_name -> grove.v1.Acl
+	20, // 15: grove.v1.EnterBarrierRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 16: grove.v1.EnterBarrierResponse.state:type_name -> grove.v1.HoldState
+	20, // 17: grove.v1.LeaveBarrierRequest.call:type_name -> grove.v1.CallOptions
+	2,  // 18: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
+	4,  // 19: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
+	7,  // 20: grove.v1.RecipeService.PutItem:input_type -> grove.v1.PutItemRequest
+	9,  // 21: grove.v1.RecipeService.TakeItem:input_type -> grove.v1.TakeItemRequest
+	11, // 22: grove.v1.RecipeService.CompleteItem:input_type -> grove.v1.CompleteItemRequest
+	13, // 23: grove.v1.RecipeService.ReleaseItem:input_type -> grove.v1.ReleaseItemRequest
+	15, // 24: grove.v1.RecipeService.EnterBarrier:input_type -> grove.v1.EnterBarrierRequest
+	17, // 25: grove.v1.RecipeService.LeaveBarrier:input_type -> grove.v1.LeaveBarrierRequest
+	3,  // 26: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
+	6,  // 27: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
+	8,  // 28: grove.v1.RecipeService.PutItem:output_type -> grove.v1.PutItemResponse
+	10, // 29: grove.v1.RecipeService.TakeItem:output_type -> grove.v1.TakeItemResponse
+	12, // 30: grove.v1.RecipeService.CompleteItem:output_type -> grove.v1.CompleteItemResponse
+	14, // 31: grove.v1.RecipeService.ReleaseItem:output_type -> grove.v1.ReleaseItemResponse
+	16, // 32: grove.v1.RecipeService.EnterBarrier:output_type -> grove.v1.EnterBarrierResponse
+	18, // 33: grove.v1.RecipeService.LeaveBarrier:output_type -> grove.v1.LeaveBarrierResponse
+	26, // [26:34] is the sub-list for method output_type
+	18, // [18:26] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_recipe_proto_init() }
