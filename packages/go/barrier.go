@@ -4,10 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"math"
+	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/session"
 )
+
+// groupWait is the longest time for which LeaveBarrier blocks.
+const groupWait = 5 * time.Second
 
 // Barrier blocks all waiters for as long as its znode exists.
 type Barrier struct {
@@ -25,7 +29,12 @@ func (b Barrier) Create(ctx context.Context) error {
 		if codeOf(err) != ErrNoNode {
 			return ignoring(err, ErrNodeExists)
 		}
-		if err := b.client.createContainers(ctx, session.ParentOf(b.path), defaultOptions); err != nil {
+		// An empty container can be deleted at any time, so the create may fail again.
+		parent := &pb.CreateRequest{Path: session.ParentOf(b.path), Kind: pb.NodeKind_NODE_KIND_CONTAINER}
+		if err = b.client.createChroot(ctx, b.path, defaultOptions); err == nil {
+			err = b.client.createPath(ctx, b.path, defaultOptions, parent)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -57,14 +66,14 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 	}
 	r, absolute := c.newRecovery(path), c.root.absolute(path)
 	var entered *pb.EnterBarrierResponse
-	_, membership, err := c.participate(ctx, r, recipeSteps{
+	member, err := c.participate(ctx, r, recipe{
+		parent: ctx,
 		// The group may already have formed.
 		keepsPlace: true,
 		enter: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (_ grant, err error) {
 			request := &pb.EnterBarrierRequest{Path: absolute, Id: p.id, Members: int32(min(members, math.MaxInt32)), WaitMs: waitMs, Call: call}
 			if entered, err = stub.EnterBarrier(ctx, request); entered.GetGroup() != 0 {
-				// The znode is now known, and is deleted like a lock node, which reveals a loss.
-				p.stat.Mzxid, p.release = entered.Group, nil
+				p.mzxid, p.release = entered.Group, nil
 			}
 			return entered, err
 		},
@@ -76,7 +85,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 		},
 	})
 	if err == nil {
-		err = membership.run(fn)
+		err = member.lock.run(fn)
 	}
 	if err != nil {
 		return err
@@ -88,10 +97,10 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 // make the caller leave before its writes are complete.
 func (r *recovery) awaitGroup(ctx context.Context, group int64) error {
 	c := r.client
-	request := &pb.LeaveBarrierRequest{Path: c.root.absolute(r.path), Id: rand.Text(), Group: group, WaitMs: int32(recipeWait.Milliseconds())}
+	request := &pb.LeaveBarrierRequest{Path: c.root.absolute(r.path), Id: rand.Text(), Group: group, WaitMs: int32(groupWait.Milliseconds())}
 	for r.isEstablished = true; ; {
 		var response *pb.LeaveBarrierResponse
-		err := c.callRecipe(ctx, call{kind: background, path: r.path, wait: recipeWait},
+		err := c.callRecipe(ctx, call{kind: background, path: r.path, wait: groupWait},
 			func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (_ int64, err error) {
 				request.Call = call
 				response, err = stub.LeaveBarrier(ctx, request)

@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"context"
 	"errors"
 	"regexp"
 	"slices"
@@ -130,6 +131,31 @@ func (root chroot) decodeError(err error, endpoint, path string) *Error {
 		failure.Path = path
 	}
 	return failure
+}
+
+// createChroot creates the chroot if it is missing, because a recipe would make it a container. path is for errors.
+func (c *Client) createChroot(ctx context.Context, path string, o *options) error {
+	_, err := c.read(ctx, path, o, &pb.ExistsRequest{Path: "/"})
+	if codeOf(err) == ErrNoNode {
+		err = c.createPath(ctx, path, o, &pb.CreateRequest{Path: "/"})
+	}
+	// The recipe's own request reports a missing permission.
+	return ignoring(err, ErrNoAuth)
+}
+
+// createPath creates a znode for a recipe, with its missing ancestors, unless it exists. path is for errors.
+func (c *Client) createPath(ctx context.Context, path string, o *options, request *pb.CreateRequest) error {
+	request.Parents, request.ForRecipe = true, true
+	for {
+		_, err := start(ctx, c.blocking(), operation{path: path, request: request, options: o, isWrite: true}, keepAnswer).waitRetrying()
+		if codeOf(err) == ErrOutcomeUnknown {
+			// The outcome does not concern the caller.
+			err = errors.Unwrap(err)
+		}
+		if codeOf(err) != ErrSessionExpired {
+			return ignoring(err, ErrNodeExists)
+		}
+	}
 }
 
 // subscribe adds a subscription that has a relative path to the session. It requires client.mu.

@@ -3,10 +3,10 @@ package grove
 import (
 	"bytes"
 	"context"
-	"slices"
+	"regexp"
+	"strconv"
 
 	pb "grovekeeper.example/grove/grovev1"
-	"grovekeeper.example/grove/internal/lockrules"
 )
 
 // Leader describes the leader of an election.
@@ -30,7 +30,7 @@ func (c *Client) CampaignWith(ctx context.Context, path string, data []byte, opt
 
 func electionOptions(data []byte, opts []ElectionOption) *options {
 	o := collect(opts)
-	o.lockKind, o.holderData = lockrules.Election, data
+	o.isElection, o.holderData = true, data
 	return o
 }
 
@@ -57,7 +57,7 @@ func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func
 			return err
 		}
 		c.config.Logger.Warn("grove: campaigning again after the leadership was lost", "path", path, "error", err)
-		r.isEstablished = true
+		r.isEstablished, r.isRetry = true, true
 	}
 }
 
@@ -75,13 +75,12 @@ func (c *Client) Leader(ctx context.Context, path string) (*Leader, error) {
 func (c *Client) readLeader(ctx context.Context, path string, option ReadOption) (*Leader, string, error) {
 	for {
 		children, err := c.Children(ctx, path, option)
-		queue := lockrules.Queue(children)
-		if len(queue) == 0 {
+		name, isInstance := firstLockNode(children)
+		if name == "" {
 			return nil, "", ignoring(err, ErrNoNode)
 		}
-		candidate := slices.IndexFunc(queue, func(node lockrules.Node) bool { return node.Kind != lockrules.Instance })
-		node, err := c.Get(ctx, childPrefix(path)+queue[max(candidate, 0)].Name, option)
-		if candidate < 0 {
+		node, err := c.Get(ctx, childPrefix(path)+name, option)
+		if isInstance {
 			node.Path = ""
 		}
 		if err == nil {
@@ -91,6 +90,27 @@ func (c *Client) readLeader(ctx context.Context, path string, option ReadOption)
 			return nil, "", err
 		}
 	}
+}
+
+// lockNodePattern matches the tag and the sequence number that end the name of a lock node of Grove, Curator or kazoo.
+var lockNodePattern = regexp.MustCompile(`(lock-|latch-|__lock__|__READ__|__rlock__|__WRIT__|instance-|permits-\d{1,10}-)(-\d{9,10}|\d{10})$`)
+
+// firstLockNode returns the oldest lock node, or else the oldest instance, or else an empty string.
+func firstLockNode(children []string) (first string, isInstance bool) {
+	var firstSequence int32
+	for _, name := range children {
+		match := lockNodePattern.FindStringSubmatch(name)
+		if match == nil {
+			continue
+		}
+		sequence, _ := strconv.ParseInt(match[2], 10, 64)
+		// The subtraction is correct even after the sequence numbers have wrapped around.
+		isOlder, isOtherInstance := int32(sequence)-firstSequence < 0, match[1] == "instance-"
+		if first == "" || (isInstance && !isOtherInstance) || (isInstance == isOtherInstance && isOlder) {
+			first, firstSequence, isInstance = name, int32(sequence), isOtherInstance
+		}
+	}
+	return first, isInstance
 }
 
 // LeaderObserver follows the leader of an election. It can skip a leader whose term is very short.

@@ -29,6 +29,7 @@ import (
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
 	history pb.HistoryServiceServer
+	locks   scriptedLocks
 	// loginDelay is how long a login takes. The server answers pings meanwhile.
 	loginDelay time.Duration
 	// startDelay is how long a session takes to start.
@@ -172,6 +173,7 @@ func (s *scripted) start(t *testing.T) string {
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	server := grpc.NewServer()
 	pb.RegisterCoordinationServiceServer(server, s)
+	pb.RegisterRecipeServiceServer(server, &s.locks)
 	if s.history != nil {
 		pb.RegisterHistoryServiceServer(server, s.history)
 	}

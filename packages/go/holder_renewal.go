@@ -66,8 +66,8 @@ func (p *renewalPool) leave() {
 // isHolder reports whether the session is explicit, or has a znode that a recipe still wants. A session whose znodes all
 // await deletion should expire rather than outlive a deletion that cannot be delivered. It requires client.mu.
 func (s *sessionStream) isHolder() bool {
-	for n := range s.nodes {
-		if n.ctx != nil && n.ctx.Err() == nil {
+	for p := range s.participants {
+		if p.ctx.Err() == nil {
 			return true
 		}
 	}

@@ -19,6 +19,8 @@ import (
 // relay forwards calls to the shared replica. While isRefusing is true, it ends every session stream at its next frame.
 type relay struct {
 	pb.UnimplementedCoordinationServiceServer
+	pb.UnimplementedRecipeServiceServer
+	recipes    pb.RecipeServiceClient
 	upstream   pb.CoordinationServiceClient
 	isRefusing atomic.Bool
 }
@@ -37,6 +39,10 @@ func (r *relay) KeepAlive(ctx context.Context, request *pb.KeepAliveRequest) (*p
 
 func (r *relay) CloseSession(ctx context.Context, request *pb.CloseSessionRequest) (*pb.CloseSessionResponse, error) {
 	return r.upstream.CloseSession(ctx, request)
+}
+
+func (r *relay) Hold(ctx context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
+	return r.recipes.Hold(ctx, request)
 }
 
 func (r *relay) Session(client grpc.BidiStreamingServer[pb.SessionRequest, pb.SessionResponse]) error {
@@ -58,8 +64,9 @@ func TestLockIsKeptWhileNoAttachSucceeds(t *testing.T) {
 	channel := must(grpc.NewClient(replica.Endpoints[0], grpc.WithTransportCredentials(insecure.NewCredentials())))
 	defer channel.Close()
 	listener, server := must(net.Listen("tcp", "127.0.0.1:0")), grpc.NewServer()
-	endpoint := &relay{upstream: pb.NewCoordinationServiceClient(channel)}
+	endpoint := &relay{upstream: pb.NewCoordinationServiceClient(channel), recipes: pb.NewRecipeServiceClient(channel)}
 	pb.RegisterCoordinationServiceServer(server, endpoint)
+	pb.RegisterRecipeServiceServer(server, endpoint)
 	go server.Serve(listener)
 	defer server.Stop()
 	client := must(grove.Connect(t.Context(), grove.Config{Endpoints: []string{listener.Addr().String()}, SessionTimeout: 4 * time.Second}))

@@ -20,8 +20,9 @@ const watchDelay = 20 * time.Millisecond
 // Every write that the client begins before the release, in any goroutine, takes effect before the lock passes on, or
 // fails with [ErrLockExpired]. A lost lock must therefore be released too.
 type Lock struct {
-	node *ownedNode
-	path string
+	holder *participant
+	// request is zero for a claim or a membership.
+	request lockRequest
 	// ctx is the holder's context.
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
@@ -38,9 +39,12 @@ type Lock struct {
 	unlocked bool
 }
 
-// Lock waits in a queue until it holds the lock at path. The lock is exclusive and not reentrant; [ForReading],
-// [ForWriting] and [Permits] select other kinds. If Lock fails, it leaves the queue before it returns. ctx limits only
-// the wait: the caller must call [Lock.Unlock]. Most callers should use [Client.WithLock].
+// Lock waits in a queue until it holds the lock at path. The lock is exclusive; [ForReading], [ForWriting] and [Permits]
+// select other kinds. If Lock fails, it leaves the queue before it returns. ctx limits only the wait: the caller must call
+// [Lock.Unlock]. Most callers should use [Client.WithLock].
+//
+// Locks are not reentrant. If ctx is derived from the context of a lock that the request would wait for, Lock fails at
+// once with [ErrBadArguments].
 //
 // Once it has begun to wait, Lock outlasts outages and refusals, such as [ErrNoAuth]. It fails with [ErrAuthFailed] then
 // only if the credentials come from neither a file nor a function.
@@ -60,7 +64,7 @@ func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Cont
 }
 
 func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
-	c := l.node.client
+	c := l.holder.client
 	c.startTask(l)
 	defer func() {
 		c.endTask(l)
@@ -76,72 +80,71 @@ func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 	return fn(l.Context(), l)
 }
 
-// hold turns a node that has been granted into a Lock. If the session is suspended, the grant may be stale, so hold only
-// waits for the next state. It returns no lock then, or if the session has ended.
-func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err error) {
+// hold sets p.lock after a grant. If the session is suspended, the grant may be stale, so hold only waits for the next state.
+func (p *participant) hold(ctx, parent context.Context) error {
 	// A cache must show the previous holder's writes.
-	if err := n.client.catchUp(ctx, path); err != nil {
-		return nil, err
+	if err := p.client.catchUp(ctx, p.recipePath); err != nil {
+		return err
 	}
 	var changed chan struct{}
-	n.client.locked(func() {
-		recipes, now := n.client.recipes, clock.Now()
+	p.client.locked(func() {
+		recipes, now := p.client.recipes, clock.Now()
 		recipes.refresh(now)
-		if changed = recipes.stateChanged; n.ctx.Err() != nil || !recipes.core.IsValid(now) {
+		if changed = recipes.stateChanged; p.ctx.Err() != nil || !recipes.core.IsValid(now) {
 			return
 		}
-		l = &Lock{node: n, path: path}
+		l := &Lock{holder: p}
 		l.ctx, l.cancel = context.WithCancelCause(parent)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		n.client.held.add(l)
-		l.startWatch, n.onLoss = time.AfterFunc(watchDelay, l.watch), l.lose
+		p.client.held.add(l)
+		l.startWatch, p.lock = time.AfterFunc(watchDelay, l.watch), l
 	})
-	if l == nil {
+	if p.lock == nil {
 		select {
 		case <-changed:
-		case <-n.ctx.Done():
+		case <-p.ctx.Done():
 		case <-ctx.Done():
-			err = contextError(ctx, path)
+			return contextError(ctx, p.recipePath)
 		}
 	}
-	return l, err
+	return nil
 }
 
 // watch ends the lock if its node is deleted, or if the node or the lock's path becomes unreadable.
 func (l *Lock) watch() {
-	n := l.node
-	c, parent := n.client, session.ParentOf(n.path)
+	p := l.holder
+	c, parent := p.client, session.ParentOf(p.znode)
 	// The watch on the parent makes the replica report changes of its ACL, which fire every trigger of the session.
-	own, access := c.recipes.newTrigger(n.path, false, isDeletion), c.recipes.newTrigger(parent, false, isDeletion, pb.EventType(EventDeleted))
+	own, access := c.recipes.newTrigger(p.znode, false, isDeletion), c.recipes.newTrigger(parent, false, isDeletion, pb.EventType(EventDeleted))
 	defer own.stop()
 	defer access.stop()
 	var err error
 	for err == nil {
 		access.arm()
 		// Both reads share a round trip with the watches.
-		path := c.blocking().Exists(n.ctx, parent, inRecipe)
-		if _, err = n.read(n.ctx); err == nil {
+		path := c.blocking().Exists(p.ctx, parent, inRecipe)
+		if _, err = p.read(p.ctx); err == nil {
 			_, err = path.waitRetrying()
 		}
 		if err == nil {
-			err = own.wait(n.ctx)
+			err = own.wait(p.ctx)
 		}
 	}
 	if codeOf(err) == ErrNoNode {
-		n.isDeleted.Store(true)
+		p.isDeleted.Store(true)
 		l.lose(errors.New("the lock node was deleted"))
-	} else if n.ctx.Err() == nil {
+	} else if p.ctx.Err() == nil {
 		l.lose(err)
 	}
 }
 
 // Token returns the fencing token, which is greater for each later holder. Send it with every write to the protected
 // resource, and make the resource reject smaller tokens than it has seen.
-func (l *Lock) Token() int64 { return l.node.stat.Czxid }
+func (l *Lock) Token() int64 { return l.holder.token }
 
 // Node returns the path of the lock node.
-func (l *Lock) Node() string { return l.node.path }
+func (l *Lock) Node() string { return l.holder.znode }
 
 // Err returns nil if the lock is held now, [ErrLockLost] if it was lost, and [ErrClosed] if it was released. It checks the
 // clock, so it is accurate immediately after a process pause or a suspension of the machine.
@@ -165,19 +168,19 @@ func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 // A release needs no permission.
 func (l *Lock) Unlock() error {
 	l.release.Do(func() {
-		l.node.client.held.remove(l)
+		l.holder.client.held.remove(l)
 		l.mu.Lock()
 		l.check()
-		wasHeld, validUntil := l.lost == nil, *l.node.client.recipes.validUntil.Load()
+		wasHeld, validUntil := l.lost == nil, *l.holder.client.recipes.validUntil.Load()
 		l.unlocked = true
 		l.end(l.releasedError())
 		l.mu.Unlock()
-		err := l.node.awaitRemoval()
+		err := l.holder.awaitRemoval()
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		// After validUntil, the session may have expired since the call.
 		if wasHeld && (errors.Is(err, ErrNoNode) || (errors.Is(err, ErrSessionExpired) && clock.Until(validUntil) > 0)) {
-			l.lost = newError(ErrLockLost, l.path, "the lock node was deleted, or its session has ended")
+			l.lost = newError(ErrLockLost, l.holder.recipePath, "the lock node was deleted, or its session was closed or has expired")
 		}
 	})
 	l.mu.Lock()
@@ -185,11 +188,13 @@ func (l *Lock) Unlock() error {
 	return l.lost
 }
 
-func (l *Lock) releasedError() error { return newError(ErrClosed, l.path, "the lock was released") }
+func (l *Lock) releasedError() error {
+	return newError(ErrClosed, l.holder.recipePath, "the lock was released")
+}
 
 // check ends the lock if it is no longer valid. It requires l.mu.
 func (l *Lock) check() {
-	if c := l.node.client; c.ctx.Err() != nil {
+	if c := l.holder.client; c.ctx.Err() != nil {
 		l.loseLocked(context.Cause(c.ctx))
 	} else if clock.Until(*c.recipes.validUntil.Load()) <= 0 {
 		l.loseLocked(c.recipes.suspension())
@@ -204,8 +209,8 @@ func (l *Lock) lose(reason error) {
 
 func (l *Lock) loseLocked(reason error) {
 	if l.lost == nil && !l.unlocked {
-		l.lost = newError(ErrLockLost, l.path, "").causedBy(reason)
-		l.node.client.held.markLost(l)
+		l.lost = newError(ErrLockLost, l.holder.recipePath, "").causedBy(reason)
+		l.holder.client.held.markLost(l)
 		l.end(l.lost)
 	}
 }
@@ -215,8 +220,8 @@ func (l *Lock) end(cause error) {
 	l.startWatch.Stop()
 	l.cancel(cause)
 	// A closed client deletes the node with its session, after the callbacks have returned.
-	if l.unlocked || (!l.isLeading.Load() && l.node.client.ctx.Err() == nil) {
-		l.node.startRemoval()
+	if l.unlocked || (!l.isLeading.Load() && l.holder.client.ctx.Err() == nil) {
+		l.holder.startRemoval()
 	}
 }
 
@@ -224,6 +229,14 @@ func (l *Lock) end(cause error) {
 type lockContext struct {
 	context.Context
 	lock *Lock
+}
+
+// Value returns the lock for a lockRequest that would wait for it.
+func (c lockContext) Value(key any) any {
+	if request, ok := key.(lockRequest); ok && request.waitsFor(c.lock.request) && c.lock.Err() == nil {
+		return c.lock
+	}
+	return c.Context.Value(key)
 }
 
 func (c lockContext) Done() <-chan struct{} {

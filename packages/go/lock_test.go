@@ -95,6 +95,24 @@ func TestLockFollowsPipelinedWritesInASessionOfItsOwn(t *testing.T) {
 	}
 }
 
+func TestLeaderIsTheOldestCandidateOfAnyLibrary(t *testing.T) {
+	ctx, client, root := setUp(t)
+	// The sequence numbers have wrapped around.
+	names := []string{"z-latch-2147483646", "y__lock__2147483647", "x-lock--2147483648", "w-permits-2--2147483647", "v-instance-2147483640", "u-instance-2147483641"}
+	for _, name := range append(names, "config") {
+		must(client.Create(ctx, root+"/"+name, []byte(name)))
+	}
+	for _, name := range names {
+		if leader := must(client.Leader(ctx, root)); string(leader.Data) != name {
+			t.Fatalf("got %s, want %s", leader.Data, name)
+		}
+		expect(t, client.Delete(ctx, root+"/"+name), nil)
+	}
+	if leader := must(client.Leader(ctx, root)); leader != nil {
+		t.Fatalf("got %s", leader.Data)
+	}
+}
+
 func TestKazooNaming(t *testing.T) {
 	ctx, client, root := setUp(t)
 	for tag, lock := range map[string]*grove.Lock{

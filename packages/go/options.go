@@ -1,12 +1,10 @@
 package grove
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
-	"grovekeeper.example/grove/internal/lockrules"
 )
 
 // Each operation has its own option type, so that an option that does not apply is a compile error.
@@ -137,7 +135,8 @@ type options struct {
 	// sessionID makes a request fail if that session has ended.
 	sessionID int64
 
-	lockKind   lockrules.Kind
+	lockKind   pb.HoldKind
+	isElection bool
 	isKazoo    bool
 	permits    int32
 	holderData []byte
@@ -162,11 +161,8 @@ var (
 	defaultOptions              = &options{}
 	forRecipe      CreateOption = setter(func(o *options) { o.forRecipe = true })
 	// inBackground is the option for the reads of an observer, and inRecipe for those of a recipe that owns a znode.
-	inBackground  ReadOption = setter(func(o *options) { o.isBackground = true })
-	inRecipe      ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader, o.isRecipe = true, true, true })
-	recipeOptions            = collect([]ReadOption{inRecipe})
-	// firstRecipeOptions is for a recipe's first request, which has a time limit like any other.
-	firstRecipeOptions = &options{isRecipe: true}
+	inBackground ReadOption = setter(func(o *options) { o.isBackground = true })
+	inRecipe     ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader, o.isRecipe = true, true, true })
 	// asInternal is the option for a recipe's writes in the main session.
 	asInternal = setter(func(o *options) { o.isInternal = true })
 )
@@ -193,10 +189,8 @@ func (o *options) setNodeKind(kind pb.NodeKind) {
 	o.nodeKind = kind
 }
 
-func (o *options) kindOfLock() lockrules.Kind { return cmp.Or(o.lockKind, lockrules.Exclusive) }
-
-func (o *options) setLockKind(kind lockrules.Kind) {
-	if o.lockKind != "" {
+func (o *options) setLockKind(kind pb.HoldKind) {
+	if o.lockKind != 0 {
 		o.problem = "use only one of ForReading, ForWriting and Permits"
 	}
 	o.lockKind = kind
@@ -291,19 +285,19 @@ func OnChange(fn func(Change)) CacheOption { return setter(func(o *options) { o.
 
 // ForReading acquires the shared side of a read-write lock.
 func ForReading() LockOption {
-	return setter(func(o *options) { o.setLockKind(lockrules.Read) })
+	return setter(func(o *options) { o.setLockKind(pb.HoldKind_HOLD_KIND_READ) })
 }
 
 // ForWriting acquires the exclusive side of a read-write lock.
 func ForWriting() LockOption {
-	return setter(func(o *options) { o.setLockKind(lockrules.Write) })
+	return setter(func(o *options) { o.setLockKind(pb.HoldKind_HOLD_KIND_WRITE) })
 }
 
 // Permits acquires one permit of a semaphore that admits this many holders. If callers pass different numbers, the smallest
 // one applies.
 func Permits(permits int32) LockOption {
 	return setter(func(o *options) {
-		o.setLockKind(lockrules.Semaphore)
+		o.setLockKind(pb.HoldKind_HOLD_KIND_SEMAPHORE)
 		if o.permits = permits; permits < 1 {
 			o.problem = "Permits must be at least 1"
 		}

@@ -3,30 +3,60 @@ package grove
 import (
 	"context"
 	"crypto/rand"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/session"
 )
 
-// recipeWait is how long a replica keeps a waiting call of RecipeService.
-const recipeWait = 5 * time.Second
+const (
+	// firstWait is how long a participant's first call blocks. It is short, because the caller outlasts outages and refusals
+	// only after a replica has reported that it waits.
+	firstWait = 100 * time.Millisecond
+	// longWait is how long the later calls block.
+	longWait = 50 * time.Second
+	// sessionSilence replaces defaultSilence for a call on the connection of a session, whose pings detect a failed replica.
+	sessionSilence = 9 * time.Second
+)
 
-// participant is one ID in a queue or a double barrier. Its znodes belong to the recipes' session, so they need no renewal,
-// but stay until the participant is removed.
+// participant is one ID in a lock, a service, a queue or a double barrier. Its znodes belong to the recipes' session, so they
+// need no renewal, but stay until the participant is removed.
 type participant struct {
-	*ownedNode
+	client         *Client
 	id, recipePath string
-	secret         []byte
-	// ownership ends with the session.
+	// sessionID, secret and passwords are those of the session, and ownership ends with it.
+	sessionID int64
+	secret    []byte
+	passwords []*pb.Credential
 	ownership context.Context
 	// firstZxid precedes the first call, so that a copy of that call cannot create a znode long after the removal.
 	firstZxid int64
-	// isQueued is true once a replica has reported that the participant waits.
-	isQueued bool
+	// ctx ends with the session, or when the removal starts.
+	ctx    context.Context
+	cancel context.CancelFunc
+
+	// token is the czxid of the znode, or 0 until a replica has reported it. znode is its path, after the grant.
+	token int64
+	znode string
+	// release gives the ID up with a call of RecipeService. If it is nil, the removal deletes the znode instead, which is
+	// cheaper and reveals a loss. mzxid is then the expected mzxid.
+	release func() error
+	mzxid   int64
+	// lock is nil until the grant, and for a registration. Setting it requires client.mu.
+	lock *Lock
+	// isDeleted is true if the znode is known to be gone. Its name may then belong to another session.
+	isDeleted atomic.Bool
+
+	removal sync.Once
+	// removed is closed after the first attempt to delete the znode, whose result is removalErr.
+	removed    chan struct{}
+	removalErr error
 }
 
-// grant is the response of TakeItem or EnterBarrier.
+// grant is the response of Hold, TakeItem or EnterBarrier.
 type grant interface {
 	GetState() pb.HoldState
 	GetZnode() string
@@ -37,105 +67,131 @@ type grant interface {
 // recipeCall makes one attempt of a call, and returns the zxid of its response.
 type recipeCall func(context.Context, pb.RecipeServiceClient, *pb.CallOptions) (int64, error)
 
-// recipeSteps has the calls in which queues and double barriers differ.
-type recipeSteps struct {
+// recipe has the calls and rules in which the recipes differ.
+type recipe struct {
 	enter func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (grant, error)
 	leave func(*participant) error
-	// keepsPlace is true if a waiting participant stays during a refusal.
+	// parent is the parent of the holder's context. It is nil for a registration, which gets no Lock.
+	parent context.Context
+	// busyAt is when the wait ends with ErrLockBusy, or zero.
+	busyAt time.Time
+	// keepsPlace is true if a waiting participant stays during a refusal. Otherwise it leaves, because it could not notice its
+	// turn, and would block the others.
 	keepsPlace bool
 }
 
+// checkRecipePath rejects the paths whose children would have valid paths, or cannot be watched.
+func checkRecipePath(path string) error {
+	if !strings.HasPrefix(path, "/") || (path != "/" && strings.HasSuffix(path, "/")) {
+		return newError(ErrBadArguments, path, "the path must start with / and not end with /, for example /locks/report")
+	}
+	return checkUTF8(path)
+}
+
 // participate waits for a grant, with a new ID whenever the previous one is lost. If it fails, no znode remains.
-func (c *Client) participate(ctx context.Context, r *recovery, steps recipeSteps) (*participant, *Lock, error) {
+func (c *Client) participate(ctx context.Context, r *recovery, steps recipe) (*participant, error) {
 	for losses := 0; ; losses++ {
-		// The first request has a time limit, like any other. Afterwards, the caller waits through outages.
-		kind := idempotent
-		if losses > 0 {
-			kind = background
-		}
-		p, err := c.newParticipant(ctx, r.path, kind)
+		p, err := c.newParticipant(ctx, r.path, r.isRetry)
 		if err == nil {
 			p.release = func() error { return steps.leave(p) }
-			var l *Lock
-			if l, err = p.await(ctx, kind, r, steps); l != nil {
-				return p, l, nil
+			var isGranted bool
+			if isGranted, err = p.await(ctx, r, steps); isGranted {
+				return p, nil
 			}
 			p.remove()
 		}
-		if err := r.outlast(ctx, ignoring(err, ErrSessionExpired)); err != nil {
-			return nil, nil, err
+		if r.isRetry && !hasEnded(ctx) {
+			// The first call of an ID always has a time limit, because the cluster refuses an old firstZxid.
+			err = ignoring(err, ErrOperationTimeout)
 		}
+		if err := r.outlast(ctx, ignoring(err, ErrSessionExpired)); err != nil {
+			return nil, err
+		}
+		r.isRetry = true
 		sleep(ctx, backoff(losses))
 	}
 }
 
-// newParticipant waits for the client's pipelined requests, and for the recipes' session.
-func (c *Client) newParticipant(ctx context.Context, path string, kind callKind) (p *participant, err error) {
+// newParticipant waits for the client's pipelined requests, and for the recipes' session. Only a retry waits through outages.
+func (c *Client) newParticipant(ctx context.Context, path string, isRetry bool) (p *participant, err error) {
 	if err := c.settle(ctx, background, (*session.Request).IsPendingPipelined); err != nil {
 		return nil, atPath(err, path)
 	}
-	for recipes := c.recipes; err == nil; {
+	recipes := c.recipes
+	for hasPrepared := false; ; hasPrepared = true {
 		c.locked(func() {
-			if core := recipes.core; core.IsReady() && core.Owns(core.ID) {
-				n := &ownedNode{client: c, path: path, stat: Stat{OwnerSessionID: core.ID}, removed: make(chan struct{})}
-				n.ctx, n.cancel = context.WithCancel(recipes.ownership)
-				recipes.nodes[n] = struct{}{}
+			core := recipes.core
+			if hasPrepared {
+				recipes.preparedID = core.ID
+			} else if isRetry || recipes.preparedID != core.ID || recipes.overdueRemovals.Load() > 0 {
+				return
+			}
+			if core.IsReady() && core.Owns(core.ID) {
 				p = &participant{
-					ownedNode: n, id: rand.Text(), recipePath: path, secret: core.Secret, ownership: recipes.ownership, firstZxid: c.queue.Zxid,
+					client: c, id: rand.Text(), recipePath: path, firstZxid: c.queue.Zxid, removed: make(chan struct{}),
+					sessionID: core.ID, secret: core.Secret, passwords: core.Credentials(), ownership: recipes.ownership,
 				}
+				p.ctx, p.cancel = context.WithCancel(p.ownership)
+				recipes.participants[p] = struct{}{}
 			}
 		})
 		if p != nil {
-			break
+			return p, nil
 		}
-		// Any request opens the session.
-		_, err = c.read(ctx, path, &options{isRecipe: true, needsLeader: true, isBackground: kind == background}, &pb.WhoAmIRequest{})
+		// This also opens the session, and follows the deletions on its stream.
+		if err := c.createChroot(ctx, path, &options{isRecipe: true, needsLeader: true, isBackground: isRetry}); err != nil {
+			return nil, err
+		}
 	}
-	return p, err
 }
 
-// await returns neither a lock nor an error if the ID is lost.
-func (p *participant) await(ctx context.Context, kind callKind, r *recovery, steps recipeSteps) (l *Lock, err error) {
+// await returns false without an error if the ID is lost.
+func (p *participant) await(ctx context.Context, r *recovery, steps recipe) (isGranted bool, err error) {
 	var response grant
-	for err == nil && response == nil {
-		// The first call does not block, so that a mistake in the setup is reported, and a later refusal is outlasted.
-		wait := time.Duration(0)
-		if p.isQueued {
-			wait, kind = recipeWait, background
+	for isQueued := false; ; {
+		kind, wait := idempotent, firstWait
+		if isQueued {
+			kind, wait = background, longWait
 		}
-		var last grant
 		err = p.call(ctx, kind, wait, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (_ int64, err error) {
-			call.ZxidBeforeFirstAttempt = p.firstZxid
-			last, err = steps.enter(ctx, stub, p, int32(max(wait.Milliseconds(), 1)), call)
-			return last.GetZxid(), err
+			if call.ZxidBeforeFirstAttempt = p.firstZxid; !steps.busyAt.IsZero() {
+				wait = min(wait, time.Until(steps.busyAt))
+			}
+			response, err = steps.enter(ctx, stub, p, int32(max(ceilMillis(wait), 1)), call)
+			return response.GetZxid(), err
 		})
-		switch {
-		case err != nil && p.isQueued && steps.keepsPlace:
-			err = r.outlast(ctx, err)
-		case err != nil:
-		case last.GetState() == pb.HoldState_HOLD_STATE_QUEUED:
-			p.isQueued, r.isEstablished = true, true
-		default:
-			response = last
+		if err != nil && isQueued && steps.keepsPlace {
+			if err = r.outlast(ctx, err); err == nil {
+				continue
+			}
 		}
+		if err != nil || response.GetState() == pb.HoldState_HOLD_STATE_LOST {
+			return false, err
+		}
+		if p.token = response.GetToken(); response.GetState() == pb.HoldState_HOLD_STATE_HELD {
+			break
+		}
+		if !steps.busyAt.IsZero() && !time.Now().Before(steps.busyAt) {
+			return false, newError(ErrLockBusy, p.recipePath, "")
+		}
+		isQueued, r.isEstablished, r.isRetry = true, true, true
 	}
-	if err != nil || response.GetState() != pb.HoldState_HOLD_STATE_HELD {
-		return nil, err
+	if p.znode = p.client.root.relative(response.GetZnode()); steps.parent == nil {
+		return true, nil
 	}
-	p.path, p.stat.Czxid = p.client.root.relative(response.GetZnode()), response.GetToken()
-	for l == nil && err == nil && p.ctx.Err() == nil {
-		l, err = p.hold(ctx, ctx, p.recipePath)
+	for p.lock == nil && err == nil && p.ctx.Err() == nil {
+		err = p.hold(ctx, steps.parent)
 	}
-	return l, err
+	return p.lock != nil, err
 }
 
 // call makes a call in the participant's session. It fails with ErrSessionExpired as soon as the client gives that up.
 func (p *participant) call(ctx context.Context, kind callKind, wait time.Duration, send recipeCall) error {
 	bound, cancel := bind(ctx, p.ownership)
 	defer cancel()
-	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait},
+	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, silence: sessionSilence, session: p.client.recipes},
 		func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
-			call.SessionId, call.SessionSecret = p.stat.OwnerSessionID, p.secret
+			call.SessionId, call.SessionSecret, call.Credentials = p.sessionID, p.secret, append(call.Credentials, p.passwords...)
 			return send(ctx, stub, call)
 		})
 	if err != nil && p.ownership.Err() != nil && !hasEnded(ctx) && p.client.ctx.Err() == nil {
@@ -151,4 +207,13 @@ func (c *Client) callRecipe(ctx context.Context, call call, send recipeCall) err
 		c.observe(zxid)
 		return err
 	})
+}
+
+// read fails with ErrNoNode if the znode is gone, also if another one has taken its name.
+func (p *participant) read(ctx context.Context) (Node, error) {
+	node, err := p.client.Get(ctx, p.znode, inRecipe)
+	if err == nil && node.Stat.Czxid != p.token {
+		return Node{}, newError(ErrNoNode, p.znode, "")
+	}
+	return node, err
 }

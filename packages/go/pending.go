@@ -105,8 +105,6 @@ type operation struct {
 	allowsMissing bool
 	// parts are the operations of a multi.
 	parts []Op
-	// onLateAnswer is session.Request.Late. It is called with client.mu held.
-	onLateAnswer func(*pb.Answer)
 }
 
 // exchange is an operation in progress. The fields after done are set before it is closed.
@@ -164,12 +162,6 @@ func (e *exchange) prepare() *Error {
 	if e.isWrite && !o.isRecipe && !o.isInternal {
 		c.locked(func() { e.condition = c.held.condition(c.recipes.core.ID) })
 		e.first.LockSessionID = e.condition.sessionID
-	}
-	if e.onLateAnswer != nil {
-		e.first.Late = func(answer *pb.Answer) {
-			c.root.incoming(answer)
-			e.onLateAnswer(answer)
-		}
 	}
 	return nil
 }

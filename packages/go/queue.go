@@ -79,7 +79,8 @@ func (q *Queue) Take(ctx context.Context, fn func(context.Context, Item) error, 
 	// started is the token once fn has been called, so that only then an attempt is counted.
 	var started atomic.Int64
 	var isCompleted atomic.Bool
-	worker, claim, err := c.participate(ctx, c.newRecovery(q.path), recipeSteps{
+	worker, err := c.participate(ctx, c.newRecovery(q.path), recipe{
+		parent: ctx,
 		enter: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (_ grant, err error) {
 			item, err = stub.TakeItem(ctx, &pb.TakeItemRequest{Path: path, Id: p.id, WaitMs: waitMs, Call: call})
 			return item, err
@@ -101,7 +102,7 @@ func (q *Queue) Take(ctx context.Context, fn func(context.Context, Item) error, 
 		return err
 	}
 	started.Store(item.Token)
-	err = claim.run(func(held context.Context, _ *Lock) error {
+	err = worker.lock.run(func(held context.Context, claim *Lock) error {
 		err := fn(held, Item{Data: item.Data, Attempt: int(item.Attempt), Token: item.Token})
 		// The completion looks like a loss, which must not fail the writes of other goroutines.
 		if c.held.remove(claim); err == nil && claim.Err() == nil {

@@ -26,6 +26,8 @@ type recovery struct {
 	path   string
 	// isEstablished is false until the call has begun to wait. Until then, the caller gets every error.
 	isEstablished bool
+	// isRetry is true if the call waits through outages, and may follow the deletion of the chroot.
+	isRetry bool
 	// cause and refusedAt describe the last refusal. A cause is logged again only after a minute without it.
 	cause     Code
 	refusedAt time.Time
@@ -54,7 +56,7 @@ func (r *recovery) outlast(ctx context.Context, err error) error {
 // awaitDeletion waits in the main session until a znode has been deleted, or does not exist.
 func (r *recovery) awaitDeletion(ctx context.Context, path string) error {
 	for r.isEstablished = true; ; {
-		err := r.client.main.awaitDeletion(ctx, path)
+		err := r.client.awaitDeletion(ctx, path)
 		if err == nil {
 			return nil
 		}

@@ -116,8 +116,6 @@ func TestRejectedFixedCredentialsEndWaitsAndCachesButNotTheClient(t *testing.T) 
 
 func TestStateIsAuthFailedWhileOnlyTheSessionOfTheLocksIsRefused(t *testing.T) {
 	server, source := newAccount(), &atomic.Value{}
-	logins := server.onRequest
-	server.onRequest = grantingLocks(func(r *pb.Request) []*pb.Item { return logins(t.Context(), r) }).onRequest
 	client, ctx := server.open(t, source), within(t, 30*time.Second)
 	lock := must(client.Lock(ctx, "/lock"))
 	server.password.Store("new")

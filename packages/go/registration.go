@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"grovekeeper.example/grove/internal/lockrules"
+	pb "grovekeeper.example/grove/grovev1"
 )
 
 // Registration keeps a service instance registered. If the instance's znode expires or is deleted, the client registers
@@ -17,7 +17,7 @@ type Registration struct {
 	updates  chan registrationUpdate
 	released chan struct{}
 	// Only keep uses node and changes, which watches node.
-	node    *ownedNode
+	node    *participant
 	changes *trigger
 }
 
@@ -29,8 +29,11 @@ type registrationUpdate struct {
 
 // Register adds an instance with data, such as its address, to the service at path, until the registration is closed.
 func (c *Client) Register(ctx context.Context, path string, data []byte) (*Registration, error) {
+	if err := checkRecipePath(path); err != nil {
+		return nil, err
+	}
 	r := &Registration{view: newView(c, path), updates: make(chan registrationUpdate), released: make(chan struct{})}
-	if err := r.create(ctx, data, firstRecipeOptions); err != nil {
+	if err := r.create(ctx, data, false); err != nil {
 		r.cancel(err)
 		return nil, err
 	}
@@ -103,7 +106,7 @@ func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 	for {
 		node, err := r.node.read(ctx)
 		if err == nil && !bytes.Equal(node.Data, data) {
-			_, err = r.client.Set(ctx, r.node.path, data, asInternal)
+			_, err = r.client.Set(ctx, r.node.znode, data, asInternal)
 		}
 		if codeOf(err) != ErrNoNode && r.node.ctx.Err() == nil {
 			if err == nil {
@@ -114,20 +117,22 @@ func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 		r.changes.stop()
 		r.node.isDeleted.Store(true)
 		r.node.startRemoval()
-		if err := r.create(ctx, data, recipeOptions); err != nil {
+		if err := r.create(ctx, data, true); err != nil {
 			return err
 		}
 	}
 }
 
-func (r *Registration) create(ctx context.Context, data []byte, o *options) error {
-	node, err := r.client.createChild(ctx, r.path, protectedName(lockrules.Tag(lockrules.Instance, 0, false)), data, o, nil)
+func (r *Registration) create(ctx context.Context, data []byte, isRetry bool) error {
+	c := r.client
+	steps := c.holdRecipe(r.path, &options{lockKind: pb.HoldKind_HOLD_KIND_INSTANCE, holderData: data})
+	node, err := c.participate(ctx, &recovery{client: c, path: r.path, isRetry: isRetry}, steps)
 	if err != nil {
 		return err
 	}
-	r.node, r.changes = node, r.client.recipes.newTrigger(node.path, false, anyEvent)
+	r.node, r.changes = node, c.recipes.newTrigger(node.znode, false, anyEvent)
 	r.update(func() bool {
-		r.znode = node.path
+		r.znode = node.znode
 		return true
 	})
 	return nil

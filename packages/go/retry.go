@@ -38,13 +38,18 @@ type call struct {
 	path string
 	// silence replaces defaultSilence unless it is 0.
 	silence time.Duration
-	// wait is how long the request asks the replica to block. Such an attempt also ends if its connection is retired.
+	// wait is how long the request asks the replica to block.
 	wait time.Duration
 	// isControl selects the control connection.
 	isControl bool
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
+	// session is nil, or the session whose connection the call uses and follows. The call is then no new login: it carries
+	// the current token, and the caller adds the session's passwords.
+	session *sessionStream
 }
+
+func (c call) isLogin() bool { return !c.anonymous && c.session == nil }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
 type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions) error
@@ -144,28 +149,26 @@ type retrier struct {
 
 func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
 	c := r.client
-	var login login
-	if !r.call.anonymous {
-		if failures == 0 {
-			if rejection := c.logins.await(ctx); rejection != nil {
-				return atPath(rejection, r.call.path), false
-			}
-		}
-		if login, failure = c.currentLogin(ctx); failure != nil {
-			// A source of credentials that has worked before can recover, and a watch should survive that.
-			return failure, r.call.kind == background || hasEnded(ctx)
+	if r.call.isLogin() && failures == 0 {
+		if rejection := c.logins.await(ctx); rejection != nil {
+			return atPath(rejection, r.call.path), false
 		}
 	}
-	conn, failure := r.pool.acquire(ctx)
+	login, failure := r.login(ctx)
+	if failure != nil {
+		// A source of credentials that has worked before can recover, and a watch should survive that.
+		return failure, r.call.kind == background || hasEnded(ctx)
+	}
+	conn, inUse, failure := r.acquire(ctx)
 	if failure != nil {
 		return failure, failure.Code.isTransient() && failure.Err != errMisconfigured && r.call.kind != cleanup
 	}
 	defer conn.release()
-	attemptCtx, cancel := r.attemptContext(c.withMetadata(ctx), conn)
+	attemptCtx, cancel := r.attemptContext(c.withMetadata(ctx), inUse, conn)
 	defer cancel()
 	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: login.encode(), MinZxid: c.Zxid()})
 	if err == nil {
-		if !r.call.anonymous {
+		if r.call.isLogin() {
 			c.logins.record(nil)
 		}
 		return nil, false
@@ -173,6 +176,14 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	failure = c.root.decodeError(err, conn.endpoint, r.call.path)
 	c.observe(failure.Zxid)
 	switch {
+	case r.call.session != nil && failure.Code.isTransient():
+		// The session decides whether to leave the replica.
+		if hasEnded(ctx) && failure.Code != ErrThrottled {
+			return contextError(ctx, r.call.path), false
+		}
+	case r.call.session != nil && failure.Code == ErrAuthFailed:
+		r.renewals++
+		return failure, r.renewals <= maxRenewals && c.hasOtherToken(ctx, login)
 	case failure.Code == ErrThrottled:
 		// The shortage may be specific to this replica, but reconnecting every time would add to the load.
 		if failures%4 == 3 {
@@ -199,18 +210,46 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	return failure, true
 }
 
+func (r *retrier) login(ctx context.Context) (l login, failure *Error) {
+	c := r.client
+	if r.call.isLogin() {
+		return c.currentLogin(ctx)
+	}
+	if r.call.anonymous {
+		return l, nil
+	}
+	l.token, failure = c.tokens.current(ctx)
+	c.locked(func() {
+		if core := r.call.session.core; l.token != "" {
+			core.SetToken(l.token)
+		} else if r.call.kind == background {
+			// A wait or a release does not depend on the token source.
+			l.token, failure = core.Token(), nil
+		}
+	})
+	return l, failure
+}
+
+// acquire returns a connection, which the caller must release, and a context that ends when the attempt must leave it.
+func (r *retrier) acquire(ctx context.Context) (*connection, context.Context, *Error) {
+	if r.call.session != nil {
+		return r.call.session.acquire(ctx)
+	}
+	conn, failure := r.pool.acquire(ctx)
+	if failure == nil && r.call.wait > 0 {
+		return conn, conn.inUse, nil
+	}
+	return conn, context.Background(), failure
+}
+
 // attemptContext ends an attempt if its replica is unresponsive. A failover would only repeat slow work, such as a
 // password check or a commit, so the attempt continues while its response arrives or the replica answers probes.
-func (r *retrier) attemptContext(ctx context.Context, conn *connection) (context.Context, context.CancelFunc) {
+func (r *retrier) attemptContext(ctx, inUse context.Context, conn *connection) (context.Context, context.CancelFunc) {
 	silence, limit := cmp.Or(r.call.silence, defaultSilence), maxAttempt
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)/2)
 	}
-	owner := context.Background()
-	if r.call.wait > 0 {
-		owner = conn.inUse
-	}
-	ctx, cancel := bind(ctx, owner)
+	ctx, cancel := bind(ctx, inUse)
 	probing, stopProbing := context.WithTimeout(ctx, r.call.wait+max(limit, silence))
 	timer := time.AfterFunc(r.call.wait+silence/3, func() {
 		defer cancel()

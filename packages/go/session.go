@@ -25,17 +25,17 @@ func (c *Client) NewSession(ctx context.Context) (*Session, error) {
 	ctx, cancel := c.transferContext(ctx)
 	defer cancel()
 	s := &Session{stream: c.openSession(session.Options{Timeout: c.config.SessionTimeout})}
-	select {
-	case <-s.stream.ready:
-		c.locked(func() { s.id = s.stream.core.ID })
-		return s, nil
-	case <-s.stream.ctx.Done():
-	case <-ctx.Done():
-		var last *Error
-		c.locked(func() { last, _ = errors.AsType[*Error](s.stream.core.LastError) })
+	ctx, unbind := bind(ctx, s.stream.ctx)
+	defer unbind()
+	conn, _, failure := s.stream.acquire(ctx)
+	if failure != nil {
+		last, _ := errors.AsType[*Error](*s.stream.lastError.Load())
 		s.stream.cancel(timedOut(contextError(ctx, ""), last))
+		return nil, s.Err()
 	}
-	return nil, s.Err()
+	conn.release()
+	c.locked(func() { s.id = s.stream.core.ID })
+	return s, nil
 }
 
 // ID returns the session ID, which [Stat.OwnerSessionID] refers to.

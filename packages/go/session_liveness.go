@@ -38,6 +38,7 @@ func (s *sessionStream) check() {
 	if s.progress.advanced(progressThreshold(s.core.IsUploading())) {
 		s.core.Progress(now)
 	}
+	s.core.HasOtherCalls = len(s.participants) > 0
 	if err := s.core.Tick(now); err != nil {
 		s.drop(err)
 	} else if !s.isConfirming && s.core.NeedsKeepAlive(now) {

@@ -40,9 +40,9 @@ type sessionStream struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	wakeup chan struct{}
-	// ready is closed after the first login, and released after the session has been closed or left to expire.
-	ready, released chan struct{}
-	isRenewable     bool
+	// released is closed after the session has been closed or left to expire.
+	released    chan struct{}
+	isRenewable bool
 	// login has the credentials with which the last connection started, and hasLoggedIn is true once the cluster has accepted
 	// them for the current session. Only run uses both.
 	login       login
@@ -50,9 +50,17 @@ type sessionStream struct {
 	// validUntil and lastError are those of core, for readers that cannot take client.mu.
 	validUntil atomic.Pointer[time.Time]
 	lastError  atomic.Pointer[error]
+	// overdueRemovals counts the removals in progress whose callers have stopped waiting.
+	overdueRemovals atomic.Int32
 
-	// The remaining fields require client.mu. nodes holds the znodes that recipes are creating, using or deleting.
-	nodes map[*ownedNode]struct{}
+	// The remaining fields require client.mu. participants includes those that are being removed.
+	participants map[*participant]struct{}
+	// preparedID is the last session in which a recipe has made sure that the chroot exists.
+	preparedID int64
+	// ready is closed while the session is logged in on conn. Its stream there ends with streaming.
+	ready     chan struct{}
+	conn      *connection
+	streaming context.Context
 	// ownership ends with the current session, whereas ctx outlasts the sessions of a renewable stream.
 	ownership    context.Context
 	endOwnership context.CancelFunc
@@ -66,7 +74,7 @@ func (c *Client) openSession(options session.Options) *sessionStream {
 	s := &sessionStream{
 		client: c, isRenewable: options.Renewable, drop: func(error) {},
 		wakeup: make(chan struct{}, 1), ready: make(chan struct{}), released: make(chan struct{}),
-		nodes: map[*ownedNode]struct{}{}, stateChanged: make(chan struct{}),
+		participants: map[*participant]struct{}{}, stateChanged: make(chan struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
@@ -192,7 +200,7 @@ func (s *sessionStream) abandon(reason *Error) {
 // fail makes the session dormant. Its znodes cannot be deleted then, so a session that has any is closed. It requires
 // client.mu.
 func (s *sessionStream) fail(failure *Error, now time.Time) {
-	if s.core.Fail(failure, now); len(s.nodes) > 0 {
+	if s.core.Fail(failure, now); len(s.participants) > 0 {
 		s.core.Retire()
 		s.disown(failure)
 		s.replaceIfRetired()
@@ -272,8 +280,13 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 	c := s.client
 	ctx, drop := context.WithCancelCause(c.withMetadata(s.ctx))
 	defer drop(nil)
+	defer c.locked(func() {
+		if isClosed(s.ready) {
+			s.ready = make(chan struct{})
+		}
+	})
 	c.locked(func() {
-		s.drop, s.progress = drop, conn.meter.gauge()
+		s.conn, s.streaming, s.drop, s.progress = conn, ctx, drop, conn.meter.gauge()
 		if s.core.SetToken(token); token != "" && s.core.ID != 0 {
 			// A session whose token has expired can be resumed only with a new one.
 			ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
@@ -298,6 +311,28 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 		return cause
 	}
 	return err
+}
+
+// acquire waits until the session is logged in. It returns the connection, which the caller must release, and a context that
+// ends when the session leaves it.
+func (s *sessionStream) acquire(ctx context.Context) (conn *connection, streaming context.Context, failure *Error) {
+	for {
+		var ready chan struct{}
+		s.client.locked(func() {
+			if ready = s.ready; isClosed(ready) {
+				conn, streaming = s.conn, s.streaming
+				conn.retain()
+			}
+		})
+		if conn != nil {
+			return conn, streaming, nil
+		}
+		select {
+		case <-ready:
+		case <-ctx.Done():
+			return nil, nil, newError(ErrConnectionLoss, "", "the session is not connected (last error: %v)", *s.lastError.Load())
+		}
+	}
 }
 
 func (s *sessionStream) send(ctx context.Context, rpc grpc.ClientStream) {
@@ -367,7 +402,7 @@ func (s *sessionStream) release() {
 	var timeout time.Duration
 	c.locked(func() {
 		timeout = s.core.Timeout()
-		hasNodes = !s.isRenewable || len(s.nodes) > 0
+		hasNodes = !s.isRenewable || len(s.participants) > 0
 		// Holders must stop before the cluster passes their locks on.
 		s.disown(cause)
 		s.core.End(cause, clock.Now())
@@ -408,7 +443,7 @@ func (s *sessionStream) close(kind callKind, request *pb.CloseSessionRequest) er
 	c := s.client
 	if s == c.recipes {
 		// Closing the session releases its locks, which must follow the leaders' tasks and the holders' writes.
-		isLeader := func(l *Lock) bool { return l.isLeading.Load() && l.node.stat.OwnerSessionID == request.SessionId }
+		isLeader := func(l *Lock) bool { return l.isLeading.Load() && l.holder.sessionID == request.SessionId }
 		if !c.awaitTasks(cleanupTimeout, isLeader) {
 			return newError(ErrOperationTimeout, "", "the callback of a leader is still running")
 		}

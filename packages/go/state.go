@@ -150,9 +150,9 @@ func (s *sessionStream) suspension() error {
 
 // loseLocks requires client.mu.
 func (s *sessionStream) loseLocks(reason error) {
-	for n := range s.nodes {
-		if n.onLoss != nil {
-			n.onLoss(reason)
+	for p := range s.participants {
+		if p.lock != nil {
+			p.lock.lose(reason)
 		}
 	}
 }

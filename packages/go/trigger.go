@@ -81,15 +81,11 @@ func (t *trigger) stop() {
 }
 
 // awaitDeletion returns nil once a znode has been deleted, or if it does not exist.
-func (s *sessionStream) awaitDeletion(ctx context.Context, path string) error {
-	c, option := s.client, inBackground
-	if s == c.recipes {
-		option = inRecipe
-	}
-	t := s.newTrigger(path, false, isDeletion)
+func (c *Client) awaitDeletion(ctx context.Context, path string) error {
+	t := c.main.newTrigger(path, false, isDeletion)
 	defer t.stop()
 	for isDeleted := false; !isDeleted; c.locked(func() { isDeleted = t.hasMatched }) {
-		_, err := c.Get(ctx, path, option)
+		_, err := c.Get(ctx, path, inBackground)
 		if err == nil {
 			err = t.wait(ctx)
 		}

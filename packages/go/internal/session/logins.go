@@ -33,9 +33,15 @@ func (s *Session) SetCredentials(credentials []*pb.Credential) {
 	s.logins.reset()
 }
 
+// Credentials returns the argument of SetCredentials.
+func (s *Session) Credentials() []*pb.Credential { return s.logins.credentials }
+
+// Token returns the argument of SetToken.
+func (s *Session) Token() string { return string(s.logins.token.GetCredential()) }
+
 // SetToken makes the session log in with a bearer token before it sends further requests.
 func (s *Session) SetToken(token string) {
-	if token == string(s.logins.token.GetCredential()) {
+	if token == s.Token() {
 		return
 	}
 	s.logins.remove(s.logins.token)

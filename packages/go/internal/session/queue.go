@@ -46,9 +46,6 @@ type Request struct {
 	Congestion time.Duration
 	// Done is called once, with an answer or an error.
 	Done func(*pb.Answer, error)
-	// Late is optional. If Done has reported an error for a write that was sent, Late receives the write's final answer, or
-	// nil if the session ends first.
-	Late func(*pb.Answer)
 
 	ticket, id, sequence int64
 	// syncs is the value of Queue.syncsRequested when the read was sent.
@@ -96,12 +93,6 @@ func (r *Request) expire(now time.Time) {
 		r.Finish(nil, ErrAbandoned)
 	} else if r.SessionID != 0 && r.SessionID != r.Session.ID {
 		r.Finish(nil, &Failure{Code: pb.ErrorCode_ERROR_CODE_SESSIONEXPIRED})
-	}
-}
-
-func (r *Request) finishLate(answer *pb.Answer) {
-	if r.Late != nil && r.MayHaveApplied() {
-		r.Late(answer)
 	}
 }
 

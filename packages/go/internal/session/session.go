@@ -34,6 +34,8 @@ type Session struct {
 	Secret []byte
 	// LastError is the reason why the last connection ended or failed. It is nil while the session is connected.
 	LastError error
+	// HasOtherCalls is true while calls outside the stream rely on its pings to detect a failed replica.
+	HasOtherCalls bool
 
 	queue   *Queue
 	lane    *lane
@@ -179,7 +181,6 @@ func (s *Session) Expire(err error, now time.Time) {
 	s.resend = slices.DeleteFunc(s.resend, func(r *Request) bool {
 		if r.MayHaveApplied() {
 			r.Finish(nil, err)
-			r.finishLate(nil)
 		} else if r.nextWrite != 0 {
 			// The position of the later write was known only to the session.
 			r.Finish(nil, ErrOvertaken)
@@ -208,7 +209,7 @@ func (s *Session) Tick(now time.Time) error {
 	if s.link == nil {
 		return nil
 	}
-	isWaitedOn := s.isBusy() || len(s.lane.waiting) > 0 || len(s.subscriptions) > 0
+	isWaitedOn := s.HasOtherCalls || s.isBusy() || len(s.lane.waiting) > 0 || len(s.subscriptions) > 0
 	err := s.monitor.tick(s.link, len(s.inFlight) > 0, isWaitedOn, now)
 	if s.monitor.isPingDue {
 		s.wake()
@@ -331,12 +332,9 @@ func (s *Session) answer(answer *pb.Answer) error {
 	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
 		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
 	}
-	switch {
-	case r.isFinished:
-		r.finishLate(answer)
-	case answer.Code == pb.ErrorCode_ERROR_CODE_READOVERTAKEN:
+	if answer.Code == pb.ErrorCode_ERROR_CODE_READOVERTAKEN {
 		r.Finish(nil, ErrOvertaken)
-	default:
+	} else {
 		r.Finish(answer, nil)
 	}
 	return s.link.failure
