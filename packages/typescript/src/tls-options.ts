@@ -2,7 +2,6 @@ import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { trustAnchors } from '@grove/platform/trust-anchors';
 import { PEM_START, normalizePem } from './pem-file';
 
 /**
@@ -38,7 +37,7 @@ const lastValid = new WeakMap<TlsOptions, { readonly directory: string; readonly
 
 /**
  * Returns the current certificates and key. With files, returns the same object until their content changes. `optionOf` names the options
- * in errors. Every certificate of `ca` is marked as a trust anchor.
+ * in errors.
  * @internal
  */
 export function currentPems(options: TlsOptions, optionOf = (part: Part): string => `${part}File`): Readonly<Pems> {
@@ -47,7 +46,10 @@ export function currentPems(options: TlsOptions, optionOf = (part: Part): string
     const file = options[`${part}File`];
     return file === undefined ? [] : [{ part, file, label: `${optionOf(part)}: ${file}` }];
   });
-  if (files.length === 0) return pems;
+  if (files.length === 0) {
+    checkPems(pems, (part) => part);
+    return pems;
+  }
   const last = lastValid.get(options);
   const directory = last?.directory ?? process.cwd();
   try {
@@ -56,7 +58,7 @@ export function currentPems(options: TlsOptions, optionOf = (part: Part): string
       // A pipe, such as a shell's process substitution, can be read only once.
       const kept = last !== undefined && !statSync(path).isFile() ? last.pems[part] : undefined;
       const bytes = kept ?? labeled(optionOf(part), () => readFileSync(path));
-      pems[part] = withTrust(part, completePem(normalizePem(bytes, label), label));
+      pems[part] = completePem(normalizePem(bytes, label), label);
     }
     if (last !== undefined && files.every(({ part }) => pems[part]?.toString() === last.pems[part]?.toString())) return last.pems;
     checkPems(pems, (part) => files.find((each) => each.part === part)?.label ?? part);
@@ -74,15 +76,11 @@ function pemsInMemory(options: TlsOptions): Pems {
     const bytes = options[part];
     if (bytes === undefined) continue;
     if (options[`${part}File`] !== undefined) throw new TypeError(`set either ${part} or ${part}File, not both`);
-    pems[part] = withTrust(part, Buffer.from(bytes));
+    pems[part] = Buffer.from(bytes);
   }
   if (((options.cert ?? options.certFile) === undefined) !== ((options.key ?? options.keyFile) === undefined))
     throw new TypeError('cert and key must be set together, as bytes or with certFile and keyFile');
   return pems;
-}
-
-function withTrust(part: Part, pem: Buffer): Buffer {
-  return part === 'ca' ? trustAnchors(pem) : pem;
 }
 
 /** Rejects a partly written file. OpenSSL would ignore the incomplete last block of a CA bundle. */

@@ -81,6 +81,16 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     expect(await serverInfo(endpoint, { tls })).toMatchObject({ replica: 1 });
   });
 
+  test('passes on the CA as plain PEM, the only form that Bun and Deno can parse', () => {
+    const { ca } = currentPems({ caFile: join(directory, 'intermediate.pem') });
+    expect(ca?.toString()).toBe(readPem('intermediate.pem').toString());
+  });
+
+  test('names an encrypted key that is given as bytes', () => {
+    openssl('pkey', '-in', 'client.key', '-aes128', '-passout', 'pass:secret', '-out', 'encrypted.key');
+    expect(() => tlsCredentials({ ...trusted(), key: readPem('encrypted.key') })).toThrow('remove its passphrase');
+  });
+
   test('verifies the certificate against the IP address if there is no serverName', async () => {
     const { serverName: _left, ...tls } = trusted();
     expect(await serverInfo(endpoint, { tls })).toMatchObject({ replica: 1 });

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type ConnectionOptions, type PeerCertificate } from 'node:tls';
 import { credentials as grpcCredentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { allowsKeyUsage } from '@grove/platform/key-usage';
 import { checkOptions } from './argument-checks';
@@ -10,7 +10,7 @@ import { currentPems, type TlsOptions } from './tls-options';
 export type { TlsOptions };
 
 /** The equivalent options for a Node TLS socket. */
-export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'checkServerIdentity'>;
+export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'allowPartialTrustChain' | 'checkServerIdentity'>;
 
 interface LoadedTls {
   readonly credentials: ChannelCredentials;
@@ -26,10 +26,15 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   checkOptions(options, tlsTypes);
   const { serverName } = options;
   const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkName(serverName ?? decodeSniName(host), certificate);
-  const load = (pems: ReturnType<typeof currentPems>): LoadedTls => ({
-    credentials: grpcCredentials.createSsl(pems.ca, pems.key, pems.cert, { checkServerIdentity: check }),
-    settings: { ...pems, checkServerIdentity: check },
-  });
+  const load = (pems: ReturnType<typeof currentPems>): LoadedTls => {
+    const verification = { checkServerIdentity: check };
+    if (pems.ca === undefined)
+      return { credentials: grpcCredentials.createSsl(null, pems.key, pems.cert, verification), settings: { ...pems, ...verification } };
+    // Trust an intermediate CA without its root. Bun and Deno cannot parse the TRUSTED CERTIFICATE blocks that the replica uses for this.
+    const trust = { ...pems, allowPartialTrustChain: true };
+    const context = createSecureContext({ ...trust, ciphers: process.env['GRPC_SSL_CIPHER_SUITES'] });
+    return { credentials: grpcCredentials.createFromSecureContext(context, verification), settings: { ...trust, ...verification } };
+  };
   const hasFiles = (options.caFile ?? options.certFile ?? options.keyFile) !== undefined;
   let pems = currentPems(options);
   let loaded = load(pems);

@@ -1,5 +1,4 @@
 import { createSecureContext } from 'node:tls';
-import { currentPems } from '@grove/typescript';
 import type { ZooKeeperSecurity } from '@grove/migration/zookeeper-client/access';
 import type { ZooKeeperTls } from '@grove/migration/zookeeper-client/connection';
 import { digestMd5 } from '@grove/migration/zookeeper-client/digest-md5';
@@ -48,7 +47,7 @@ function tlsOf(option: string, { tls, tlsCa, tlsCert, tlsKey, tlsServerName }: S
   const pemOf = (name: string, file: string | undefined): Buffer | undefined =>
     file === undefined ? undefined : Buffer.from(pemOfFile(bytesOfFile(`${option}-${name}`, file), `${option}-${name}: ${file}`));
   const ca = pemOf('ca', tlsCa);
-  const files = { ...(ca && currentPems({ ca })), cert: pemOf('cert', tlsCert), key: pemOf('key', tlsKey) };
+  const files = { ...(ca && { ca, allowPartialTrustChain: true }), cert: pemOf('cert', tlsCert), key: pemOf('key', tlsKey) };
   try {
     return { context: createSecureContext({ ...files, minVersion: 'TLSv1.2' }), serverName: tlsServerName ?? null };
   } catch (error) {
