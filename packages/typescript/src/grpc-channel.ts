@@ -149,7 +149,9 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
     const reportedPath = target?.chroot ? (target.chroot.toClient(details.path) ?? '') : details.path;
-    return new GroveError(code, reportedPath || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs, cause);
+    const message = stripErrorPrefix(details);
+    const detail = target?.chroot?.explain(code, reportedPath || path, message) ?? message;
+    return new GroveError(code, reportedPath || path, detail, details.zxid, details.retryAfterMs, cause);
   }
   switch (error.code) {
     case grpcStatus.UNAVAILABLE:

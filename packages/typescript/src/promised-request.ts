@@ -71,7 +71,8 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       this.resolve(unless.value);
       return;
     }
-    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs, response.cause);
+    const detail = response.chroot?.explain(response.code, this.path, response.message) ?? response.message;
+    const error = new GroveError(response.code, this.path, detail, response.zxid, response.retryAfterMs, response.cause);
     const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
   }

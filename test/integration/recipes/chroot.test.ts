@@ -24,6 +24,20 @@ afterAll(async () => {
 
 const pathsOf = (items: readonly { readonly path: string }[]): string[] => items.map(({ path }) => path).sort();
 
+test('NONODE for a full path names the chroot', async () => {
+  const endpoints = `${address}/full`;
+  await using client = await api.connect({ endpoints });
+  const { zxid } = await client.create('/a', '', { parents: true });
+  const write = { type: 'setData', path: '/full/a', data: '', version: 0 } as const;
+  for (const call of [
+    () => client.getData('/full/a'),
+    () => client.multi([write]),
+    () => client.history.getData('/full/a', zxid),
+    () => api.writeOnce(endpoints, write),
+  ])
+    await expect(call()).rejects.toThrow(/^NONODE: .*relative to the chroot \/full/);
+});
+
 test('multiRead, submit, ephemerals and quotas are relative to the chroot, and nothing outside it is reported', async () => {
   await using client = await api.connect({ endpoints: `${address}/outer/app` });
   await client.create('/a/b', 'b', { parents: true });

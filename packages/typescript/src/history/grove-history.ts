@@ -91,7 +91,7 @@ export class GroveHistory {
   async getData(path: string, at: HistoryMoment, options: AbortOptions = {}): Promise<PastData> {
     checkOptions(options, abortTypes);
     const subtree = await this.readAt(path, at, 0, options);
-    return Object.assign(rootOf(path, subtree), { at: subtree.at });
+    return Object.assign(this.rootOf(path, subtree), { at: subtree.at });
   }
 
   /**
@@ -103,7 +103,7 @@ export class GroveHistory {
     const subtree = await this.readAt(path, at, 1, { ...options, withData: options.withData ?? false });
     const nodes = subtree.nodes.slice(1);
     const children = nodes.map((child) => child.path.slice(child.path.lastIndexOf('/') + 1));
-    return { children, nodes, stat: rootOf(path, subtree).stat, at: subtree.at };
+    return { children, nodes, stat: this.rootOf(path, subtree).stat, at: subtree.at };
   }
 
   /**
@@ -206,7 +206,7 @@ export class GroveHistory {
    */
   async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
     checkOptions(options, abortTypes);
-    if (this.calls.hasChroot)
+    if (this.calls.chroot !== null)
       throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a purge deletes the history of the whole tree; use a client without a chroot');
     const [response] = await this.calls.all({
       method: 'PurgeHistory',
@@ -233,10 +233,10 @@ export class GroveHistory {
       at: responses[0].at,
     };
   }
-}
 
-function rootOf(path: string, { nodes: [root] }: PastSubtree): HistoricalZnode & { readonly stat: Stat } {
-  if (root === undefined) throw new GroveError(ErrorCode.NONODE, path);
-  if (root.stat === null) throw new GroveError(ErrorCode.NOAUTH, path);
-  return root as HistoricalZnode & { readonly stat: Stat };
+  private rootOf(path: string, { nodes: [root] }: PastSubtree): HistoricalZnode & { readonly stat: Stat } {
+    if (root === undefined) throw new GroveError(ErrorCode.NONODE, path, this.calls.chroot?.explain(ErrorCode.NONODE, path));
+    if (root.stat === null) throw new GroveError(ErrorCode.NOAUTH, path);
+    return root as HistoricalZnode & { readonly stat: Stat };
+  }
 }

@@ -7,7 +7,7 @@ import { credentialsWithin } from '../credential-deadline';
 import { parseEndpoints, type Endpoints } from '../endpoints';
 import { UNAVAILABLE, streamWithFailover } from '../failover';
 import { CONNECT_TIMEOUT_MS, probedStream } from '../probed-stream';
-import { GroveError, type SessionCore } from '../session';
+import { GroveError, type Chroot, type SessionCore } from '../session';
 import { stubOf, type FieldsOf, type Method, type ResponseOf } from '../stubs';
 
 /** How long a call retries while no replica is available, unless the client has `giveUpAfterMs`. */
@@ -65,8 +65,8 @@ export interface Received<M extends Method> {
 export class HistoryCalls {
   constructor(private readonly connection: HistoryConnection) {}
 
-  get hasChroot(): boolean {
-    return this.connection.core.chroot !== null;
+  get chroot(): Chroot | null {
+    return this.connection.core.chroot;
   }
 
   /** Returns the cluster's path for a path of the client. */

@@ -1,4 +1,4 @@
-import { PATH_CHARACTER_RULE, forbiddenPathCharacter, type MultiPart, type Operation, type OperationResult } from '@grove/wire';
+import { ErrorCode, PATH_CHARACTER_RULE, forbiddenPathCharacter, type MultiPart, type Operation, type OperationResult } from '@grove/wire';
 
 /**
  * Translates between the paths of a client, whose root is the chroot, and the paths of the cluster. A client without a chroot has null
@@ -31,6 +31,13 @@ export class Chroot {
   toClient(path: string): string | null {
     if (path === this.path) return '/';
     return path[this.path.length] === '/' && path.startsWith(this.path) ? path.slice(this.path.length) : null;
+  }
+
+  /** Returns the detail of an error. NONODE names the chroot if the path looks like a full path, or is empty as that of a multi. */
+  explain(code: number, path: string, detail = ''): string {
+    if (code !== ErrorCode.NONODE || (path !== '' && this.toClient(path) === null)) return detail;
+    const remedy = path === '' ? '' : `, so this path means ${this.toServer(path)}; omit the chroot from the path`;
+    return `${detail === '' ? '' : `${detail}; `}paths are relative to the chroot ${this.path}${remedy}`;
   }
 
   /** Translates the paths of items from the cluster, and omits the items that are outside the chroot. */

@@ -37,7 +37,7 @@ export class Answer {
   private resultStart = 0;
   private resultEnd = 0;
 
-  constructor(private readonly chroot: Chroot | null = null) {}
+  constructor(readonly chroot: Chroot | null = null) {}
 
   /** Decodes the result. Returns null if it is absent or malformed. Byte fields are views of the received frame. */
   result(): OperationResult | null {
