@@ -1,7 +1,7 @@
-import { encodeOperation, type Stat } from '@grove/wire';
+import { ErrorCode, encodeOperation, type Stat } from '@grove/wire';
 import { GroveClient } from './client';
 import { nodeClock } from './node-clock';
-import { SessionCore, defaultSessionOptions, internalListener } from './session';
+import { SessionCore, TransactionListener, defaultSessionOptions } from './session';
 import { FakeTransport } from './testing/fake-replica';
 
 const stat: Stat = {
@@ -49,6 +49,23 @@ async function watching(client: GroveClient, transport: FakeTransport, onEvent: 
   transport.last.answer(transport.last.requests[0], 10, { type: 'addWatch' }).flush();
   await adding;
 }
+
+test.each(['COMPACTED', 'SESSIONEXPIRED'] as const)('a watch without onLost that ends with %s emits a warning', async (name) => {
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  await withFrames(async (client, transport) => {
+    await watching(client, transport, () => undefined);
+    const { last: first } = transport;
+    first.break();
+    while (transport.last === first) await turn();
+    const { last } = transport;
+    last.started({ timeoutMs: 60_000 }).flush();
+    await turn();
+    (name === 'COMPACTED' ? last.answer(last.requests[0], 30, undefined, ErrorCode[name]) : last.ended(ErrorCode[name])).flush();
+    await turn();
+  });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(`${name}: /a`)]]);
+  warn.mockRestore();
+});
 
 describe('zxid order under await', () => {
   test('a cache invalidated by a watch never keeps a stale value', async () => {
@@ -112,9 +129,9 @@ describe('zxid order under await', () => {
   ])('waits for the continuations of an internal listener only if it is observed (%p)', async (isObserved, expected) => {
     await withFrames(async (client, { last }, core) => {
       const seen: unknown[] = [];
-      const onEvent = internalListener(
-        ({ zxid }) => {
-          seen.push(zxid);
+      const onEvent = new TransactionListener(
+        ([event]) => {
+          seen.push(event?.zxid);
           queueMicrotask(() => seen.push('continuation'));
         },
         () => isObserved,
@@ -132,12 +149,37 @@ describe('zxid order under await', () => {
     await withFrames(async (_client, { last }, core) => {
       const seen: unknown[] = [];
       const ignore = (): void => undefined;
-      core.watches.addPersistent('/a/b', true, { onEvent: internalListener(ignore, () => false), onLost: ignore });
+      core.watches.addPersistent('/a/b', true, { onEvent: new TransactionListener(ignore, () => false), onLost: ignore });
       for (const path of ['/a', '/', '/a/b/cd', '/a/b/c', '/x'])
         core.watches.addPersistent(path, true, { onEvent: ({ text }) => seen.push(`${path} ${text}`), onLost: ignore });
       last.event(DATA_CHANGED, '/a/b/cd', 21, { data: Buffer.from('v') }).flush();
       await turn();
       expect(seen).toEqual(['/a/b/cd v', '/a v', '/ v']);
+    });
+  });
+
+  test('completes a transaction that spans frames and connections only after its last event', async () => {
+    await withFrames(async (_client, transport, core) => {
+      const seen: string[] = [];
+      const onEvent = new TransactionListener(
+        (events) => seen.push(events.map(({ path }) => path).join()),
+        () => false,
+      );
+      core.watches.addPersistent('/', true, { onEvent, onLost: () => undefined });
+      const cursor = Uint8Array.of(1);
+      const { last: first } = transport;
+      first.event(DATA_CHANGED, '/a', 20).event(DATA_CHANGED, '/b', 20).event(DATA_CHANGED, '/c', 21, { cursor }).flush();
+      expect([seen, first.pings.length]).toEqual([['/a,/b'], 1]);
+      first.pong(21, 0).flush();
+      first.event(DATA_CHANGED, '/d', 22, { cursor }).pong(21, 0).flush().break();
+      while (transport.last === first) await turn();
+      const { last } = transport;
+      last.started({ timeoutMs: 60_000, zxid: 22 }).flush();
+      await turn();
+      last.event(DATA_CHANGED, '/e', 22).flush();
+      expect([seen, core.isCaughtUp]).toEqual([['/a,/b', '/c'], false]);
+      last.event(DATA_CHANGED, '/f', 22).answer(last.requests[0], 22, { type: 'setWatches' }).flush();
+      expect([seen, core.isCaughtUp]).toEqual([['/a,/b', '/c', '/d,/e,/f'], true]);
     });
   });
 

@@ -231,7 +231,8 @@ export interface AddWatchOptions extends AbortOptions {
   /** Include the previous data in events. Default: false. */
   readonly withPreviousData?: boolean;
   /**
-   * Called with a COMPACTED error if the watch missed events and was removed. To recover, read the current state and add the watch again.
+   * Called if the watch cannot continue: with COMPACTED if it missed events, or with the session's error if the session ended without
+   * `close`. To recover, read the current state and add the watch again. Default: emit a process warning.
    */
   readonly onLost?: (error: GroveError) => void;
 }

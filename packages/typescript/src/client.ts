@@ -58,7 +58,15 @@ import { RecipeCalls, type RecipeTransport } from './recipe-calls';
 import { RequestSender, noOptions, signalOf } from './request-sender';
 import { changed, created, deleted, done, found, listed, outcomesOf, read, stored } from './result-mappers';
 import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
-import { GroveError, type RequestCallback, type SessionCore, type SessionState, type StateListener, type WatchListener } from './session';
+import {
+  GroveError,
+  type RequestCallback,
+  type SessionCore,
+  type SessionState,
+  type StateListener,
+  type TransactionListener,
+  type WatchListener,
+} from './session';
 import { SessionAuth } from './session-auth';
 import { RESPONSE_MS } from './admin-call';
 import { update, type Updater } from './update';
@@ -123,6 +131,14 @@ export class GroveClient implements AsyncDisposable {
   /** The current session state, recomputed from the clock on every read. Check it before acting as a lock holder. */
   get state(): SessionState {
     return this.core.state;
+  }
+
+  /**
+   * True if the state is CONNECTED, and the watches have received the events that they missed.
+   * @internal
+   */
+  get isCaughtUp(): boolean {
+    return this.core.isCaughtUp;
   }
 
   /** The session ID. For a session that was opened in read-only mode, it is 0 until the cluster has a leader. */
@@ -414,9 +430,17 @@ export class GroveClient implements AsyncDisposable {
 
   /**
    * Adds a persistent watch. The listener receives every change once and in order, including across reconnects. If the server no longer
-   * retains the events that were missed during a disconnection, the watch is removed and `onLost` is called.
+   * retains the events that were missed during a disconnection, or if the session ends, the watch is removed and `onLost` is called.
    */
   addWatch(path: string, listener: WatchListener, options: AddWatchOptions = {}): Promise<WatchHandle> {
+    return addPersistentWatch(this.core, this.sender, path, listener, options);
+  }
+
+  /**
+   * Like `addWatch`, but delivers all events of one write together.
+   * @internal
+   */
+  watchTransactions(path: string, listener: TransactionListener, options: AddWatchOptions): Promise<WatchHandle> {
     return addPersistentWatch(this.core, this.sender, path, listener, options);
   }
 

@@ -5,17 +5,17 @@ import type { AddWatchOptions, WatchHandle } from './client-options';
 import { abortTypes, addWatchTypes } from './option-types';
 import { noOptions, signalOf, type RequestSender } from './request-sender';
 import { done } from './result-mappers';
-import { GroveError, type PersistentListener, type SessionCore, type WatchListener } from './session';
+import { GroveError, TransactionListener, type PersistentListener, type SessionCore, type WatchListener } from './session';
 
 /** Implements `GroveClient.addWatch`. */
 export async function addPersistentWatch(
   core: SessionCore,
   sender: RequestSender,
   path: string,
-  listener: WatchListener,
+  listener: WatchListener | TransactionListener,
   options: AddWatchOptions,
 ): Promise<WatchHandle> {
-  checkFunction(listener, 'the listener');
+  if (!(listener instanceof TransactionListener)) checkFunction(listener, 'the listener');
   checkOptions(options, addWatchTypes);
   const isRecursive = options.recursive ?? false;
   const { types = [], withData = false, withPreviousData = false } = options;
@@ -24,11 +24,16 @@ export async function addPersistentWatch(
     ...(withData && { withData }),
     ...(withPreviousData && { withPreviousData }),
   };
+  const lose = (code: number, detail: string): void => {
+    const error = new GroveError(code, path, detail);
+    if (options.onLost) options.onLost(error);
+    else process.emitWarning(`grove: a watch without an onLost handler has ended: ${error.message}`);
+  };
   const persistent: PersistentListener = {
     options: eventOptions,
     onEvent: listener,
-    onLost: (code) =>
-      options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state, then add the watch again')),
+    onLost: (code) => lose(code, 'the watch missed events; read the current state, then add the watch again'),
+    onSessionEnded: (code) => lose(code, 'the watch ended with its session; add it again in a new session, or use a cache'),
   };
   const mode = isRecursive ? 'persistentRecursive' : 'persistent';
   const register = (): void => core.watches.addPersistent(path, isRecursive, persistent);

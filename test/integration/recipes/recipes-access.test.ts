@@ -72,13 +72,19 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(cache.get()?.text).toBe('new');
   });
 
-  test('a cache drops a child that it may no longer read, restores it when access returns, and reports later changes once', async () => {
+  test('a cache keeps a child that it may no longer read, catches up when access returns, and reports later changes once', async () => {
     const path = `/${name}-tree/child`;
-    await admin.create(path, 'old', { parents: true });
+    await admin.create(`${path}/below`, 'kept', { parents: true });
+    await grove.client.sync();
     await using cache = await grove.cache(`/${name}-tree`);
+    const errors: string[] = [];
+    const stop = grove.onEvent((event) => event.type === 'failed' && errors.push(String(event.error)));
     await revoke(path);
     await admin.setData(path, 'new');
-    await eventually(() => cache.isLive && cache.get(path) === undefined);
+    await eventually(() => errors.length > 0);
+    stop();
+    expect(errors[0]).toContain(`NOAUTH: ${path}:`);
+    expect([cache.isLive, cache.get(path)?.text, cache.get(`${path}/below`)?.text]).toEqual([false, '', 'kept']);
     await grant(path);
     await eventually(() => cache.isLive && cache.get(path)?.text === 'new');
     const seen: unknown[] = [];
@@ -99,6 +105,17 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     if (name === 'policy') await grant(path);
     await expect(waiting).resolves.toBeUndefined();
   });
+});
+
+test('a discovery drops an unreadable instance after it has been deleted', async () => {
+  await admin.create('/service/a', 'a:80', { parents: true });
+  await grove.client.sync();
+  await using discovery = await grove.discover('/service');
+  await mechanisms.acl.revoke('/service/a');
+  await new Promise((reported) => grove.onEvent(reported));
+  expect([discovery.isLive, discovery.instances.length]).toEqual([false, 1]);
+  await admin.delete('/service/a');
+  await eventually(() => discovery.isLive && discovery.instances.length === 0);
 });
 
 test.each([1, 2])(

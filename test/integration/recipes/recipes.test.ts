@@ -300,9 +300,27 @@ describe('cache', () => {
       '/config/a/b: new -> undefined',
       '/config/a:  -> undefined',
     ]);
+    for (const path of ['/configs', '/', 'c', '/config/c/']) expect(() => cache.get(path)).toThrow('BADARGUMENTS');
     await cache.close();
-    await client.setData('/config/c', '2');
-    expect(cache.get('/config/c')?.text).toBe('1');
+    expect(() => cache.get('/config/c')).toThrow('the cache was closed');
+  });
+
+  test.each([
+    [2, 1],
+    [300, 1],
+    [3, 600_000],
+  ])('never shows part of a multi that writes %i znodes of %i bytes', async (count, bytes) => {
+    const root = `/multi-${count}`;
+    await Promise.all(times(count, (n) => other.client.create(`${root}/${n}`, '', { parents: true })));
+    await one.client.sync();
+    await using cache = await one.cache(root);
+    const states = new Set<string>();
+    cache.onChange(() => states.add([...new Set(cache.children().map(({ version }) => version))].join()));
+    const write = (): Promise<unknown> =>
+      other.client.multi(times(count, (n) => ({ type: 'setData', path: `${root}/${n}`, data: new Uint8Array(bytes) })));
+    await Promise.all([write(), write()]);
+    await cache.until(() => cache.get(`${root}/0`)?.version === 2, { timeoutMs: 5_000 });
+    expect([...states]).toEqual(['1', '2']);
   });
 
   test('picks up a znode that does not exist yet', async () => {
@@ -334,6 +352,7 @@ describe('cache', () => {
     expect(cache.isLive).toBe(true);
     await ownClient.close();
     expect(cache.isLive).toBe(false);
+    expect(() => cache.get()).toThrow('the client was closed');
   });
 
   test('loads a thousand znodes that change during the load', async () => {

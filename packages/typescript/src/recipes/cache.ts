@@ -1,40 +1,23 @@
 import { setMaxListeners } from 'node:events';
-import {
-  ErrorCode,
-  GroveError,
-  checkFunction,
-  internalListener,
-  type GroveClient,
-  type SessionWatchEvent,
-  type WatchHandle,
-} from '../index';
-import { CachedZnodes, type CacheChange, type CachedZnode } from './cached-znodes';
-import { hasCode } from './errors';
+import { ErrorCode, GroveError, checkFunction } from '../index';
+import type { CacheChange, CachedZnode, CachedZnodes } from './cached-znodes';
 import type { Sessions } from './sessions';
-import { SetupLoop } from './setup-loop';
+import { SubtreeMirror, type Depth } from './subtree-mirror';
 import { Deadline, abortable, type WaitOptions } from './waiting';
 import { checkedPath } from './znodes';
 
-/** The maximum number of concurrent child listings. */
-const CONCURRENT_LISTINGS_MAX = 100;
-
 /**
- * An in-memory copy of a subtree, kept current by one recursive watch. The cache reloads only if the session is replaced, the server no
- * longer has the events that the cache missed, or the session's permissions change. The cache serves its previous contents while it
- * reloads.
+ * An in-memory copy of a subtree, kept current by one recursive watch. It never shows part of a multi. The cache reloads if the session is
+ * replaced, the server no longer has the events that the cache missed, or the session's permissions change. The cache serves its previous
+ * contents while it reloads.
  *
  * The cache uses the session's ordered stream, so a write made through the same session is visible in the cache as soon as the write
  * resolves.
+ *
+ * A read throws a {@link GroveError}: BADARGUMENTS for a path outside the subtree, and SESSIONEXPIRED if the cache or its client is closed.
  */
 export class Cache implements AsyncDisposable {
-  private znodes = new CachedZnodes();
-  private readonly setupLoop: SetupLoop;
-  private readonly listeners = new Set<(change: CacheChange) => void>();
-  private watch: WatchHandle | null = null;
-  private isLoaded = false;
-  /** True if a reload was requested after the most recent load began. */
-  private isStale = false;
-  private removeAccessListener = (): void => undefined;
+  private readonly mirror: SubtreeMirror;
   private readonly closing = new AbortController();
 
   /**
@@ -45,18 +28,17 @@ export class Cache implements AsyncDisposable {
     private readonly sessions: Sessions,
     /** The root of the cached subtree. */
     readonly path: string,
-    /** If false, only the root is cached. */
-    private readonly isRecursive = true,
+    depth: Depth = 'subtree',
   ) {
     if (path !== '/') checkedPath(path);
     setMaxListeners(0, this.closing.signal);
-    this.setupLoop = new SetupLoop(sessions, path, (client) => this.load(client));
+    this.mirror = new SubtreeMirror(sessions, path, depth);
   }
 
   /** Resolves after the initial load. {@link Recipes.cache} already waits for the initial load before it returns the cache. */
   async ready(): Promise<this> {
     try {
-      await this.setupLoop.ready;
+      await this.mirror.ready;
     } catch (error) {
       await this.close();
       throw error;
@@ -65,26 +47,29 @@ export class Cache implements AsyncDisposable {
   }
 
   /**
-   * False while the contents may be stale: the client is disconnected, the path is unreadable, or the cache is reloading. The last known
-   * contents remain available.
+   * False while the contents may be stale: the client is disconnected, a cached znode has become unreadable, or the cache is reloading.
+   * The last known contents remain available.
    */
   get isLive(): boolean {
-    return this.isLoaded && !this.isStale && this.sessions.latest.state === 'CONNECTED';
+    return this.mirror.isLive;
   }
 
   /** The number of cached znodes. */
   get size(): number {
-    return this.znodes.size;
+    return this.contents.size;
   }
 
   /** Returns the znode at an absolute path (default: the cache's root), or undefined if it does not exist. */
   get(path = this.path): CachedZnode | undefined {
-    return this.znodes.get(path);
+    const znode = this.contents.get(path);
+    if (znode === undefined) this.checkInside(path);
+    return znode;
   }
 
   /** Returns the children of an absolute path (default: the cache's root), unsorted. */
   children(path = this.path): CachedZnode[] {
-    return this.znodes.children(path);
+    this.checkInside(path);
+    return this.contents.children(path);
   }
 
   /**
@@ -92,19 +77,21 @@ export class Cache implements AsyncDisposable {
    * @internal
    */
   get contents(): CachedZnodes {
-    return this.znodes;
+    this.closing.signal.throwIfAborted();
+    this.sessions.closed.throwIfAborted();
+    return this.mirror.znodes;
   }
 
   /** Iterates over all cached znodes, in no particular order. */
   values(): IterableIterator<CachedZnode> {
-    return this.znodes.values();
+    return this.contents.values();
   }
 
-  /** Calls `listener` after each change. Returns a function that removes the listener. */
+  /** Calls `listener` for each change, after the cache has applied all changes of that write. Returns a function that removes the listener. */
   onChange(listener: (change: CacheChange) => void): () => void {
     checkFunction(listener, 'the listener');
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
+    this.mirror.listeners.add(listener);
+    return () => this.mirror.listeners.delete(listener);
   }
 
   /**
@@ -136,14 +123,10 @@ export class Cache implements AsyncDisposable {
     }
   }
 
-  /** Stops updating the cache. The last contents remain readable. */
+  /** Stops updating the cache. Later reads fail. */
   close(): Promise<void> {
-    this.isLoaded = false;
     this.closing.abort(new GroveError(ErrorCode.SESSIONEXPIRED, this.path, 'the cache was closed'));
-    this.setupLoop.stop();
-    this.listeners.clear();
-    this.removeAccessListener();
-    removeWatch(this.watch);
+    this.mirror.stop();
     return Promise.resolve();
   }
 
@@ -152,111 +135,13 @@ export class Cache implements AsyncDisposable {
     return this.close();
   }
 
-  private reload(): void {
-    this.isStale = true;
-    this.setupLoop.rerun();
+  private checkInside(path: string): void {
+    const root = this.path;
+    if (typeof (path as unknown) !== 'string') throw new TypeError(`the path must be a string, not ${typeof path}`);
+    if (path === root) return;
+    if (!path.startsWith(root === '/' ? root : `${root}/`))
+      throw new GroveError(ErrorCode.BADARGUMENTS, path, `the path is outside the cached subtree ${root}; pass an absolute path inside it`);
+    if (path.endsWith('/') || path.includes('//'))
+      throw new GroveError(ErrorCode.BADARGUMENTS, path, 'the path has an empty name; remove the extra /');
   }
-
-  private async load(client: GroveClient): Promise<void> {
-    this.isLoaded = false;
-    this.isStale = false;
-    this.removeAccessListener();
-    if (this.closing.signal.aborted) return;
-    this.removeAccessListener = client.onAccessChange(() => this.reload());
-    const next = new CachedZnodes();
-    const listener = internalListener(
-      (event) => this.apply(client, next, event),
-      () => this.listeners.size > 0,
-    );
-    const watch = await client.addWatch(this.path, listener, {
-      recursive: this.isRecursive,
-      types: ['created', 'dataChanged', 'deleted'],
-      withData: true,
-      onLost: () => this.reload(),
-    });
-    try {
-      await readSubtree(client, this.path, next, this.isRecursive);
-      this.closing.signal.throwIfAborted();
-    } catch (error) {
-      removeWatch(watch);
-      throw error;
-    }
-    // Remove the previous watch only after the reload has finished, because that watch keeps the old contents up to date in the meantime.
-    removeWatch(this.watch);
-    this.watch = watch;
-    const changes = this.znodes.changesTo(next);
-    this.znodes = next;
-    this.isLoaded = true;
-    for (const change of changes) this.notify(change);
-  }
-
-  private apply(client: GroveClient, znodes: CachedZnodes, event: SessionWatchEvent): void {
-    const { type, path, data, stat } = event;
-    if (type === 'deleted') this.changed(znodes, znodes.delete(path));
-    else if (data !== undefined && stat !== undefined) this.changed(znodes, znodes.put(path, data, stat));
-    else void this.fetch(client, znodes, path);
-  }
-
-  /** Reads a znode whose watch event arrived without data, because the server no longer retained that data. */
-  private async fetch(client: GroveClient, znodes: CachedZnodes, path: string): Promise<void> {
-    try {
-      const { data, stat } = await client.getData(path);
-      this.changed(znodes, znodes.put(path, data, stat));
-    } catch {
-      // A failed read is safe to ignore: a deletion produces its own event, unreadable znodes are not cached, and a new session reloads the
-      // cache.
-    }
-  }
-
-  private changed(znodes: CachedZnodes, change: CacheChange | null): void {
-    // Notify listeners only of changes to the current copy of the subtree, not of changes to a new copy that is still loading.
-    if (change !== null && znodes === this.znodes) this.notify(change);
-  }
-
-  private notify(change: CacheChange): void {
-    if (this.listeners.size === 0) return;
-    for (const listener of [...this.listeners]) listener(change);
-  }
-}
-
-/** Removes the watch without waiting for the replica's response, because the cluster may be down. The listener is removed immediately. */
-function removeWatch(watch: WatchHandle | null): void {
-  watch?.remove().catch(() => undefined);
-}
-
-async function readSubtree(client: GroveClient, path: string, znodes: CachedZnodes, isRecursive: boolean): Promise<void> {
-  let parents: string[] = [];
-  try {
-    const { data, stat } = await client.getData(path);
-    znodes.put(path, data, stat);
-    if (isRecursive && stat.numChildren > 0) parents = [path];
-  } catch (error) {
-    // The root does not exist yet, so the cache starts empty. The watch will report when the root is created.
-    if (hasCode(error, ErrorCode.NONODE)) return;
-    throw error;
-  }
-  while (parents.length > 0) {
-    const found = await Promise.all(
-      parents.splice(0, CONCURRENT_LISTINGS_MAX).map((parent) => readChildren(client, parent, parent === path, znodes)),
-    );
-    parents.push(...found.flat());
-  }
-}
-
-/** Caches the children of `parent` and returns the paths of those that have children of their own. */
-async function readChildren(client: GroveClient, parent: string, isRoot: boolean, znodes: CachedZnodes): Promise<string[]> {
-  const parents: string[] = [];
-  try {
-    for await (const { name, data, stat } of client.children(parent, { withData: true })) {
-      // Skip unreadable znodes.
-      if (stat === null) continue;
-      const path = parent === '/' ? `/${name}` : `${parent}/${name}`;
-      znodes.put(path, data, stat);
-      if (stat.numChildren > 0) parents.push(path);
-    }
-  } catch (error) {
-    // If the root has become unreadable since it was read, the load must fail. Otherwise all its descendants would appear as deleted.
-    if (!hasCode(error, ErrorCode.NONODE) && (isRoot || !hasCode(error, ErrorCode.NOAUTH))) throw error;
-  }
-  return parents;
 }

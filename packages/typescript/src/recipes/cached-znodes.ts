@@ -91,7 +91,7 @@ export class CachedZnodes {
   }
 
   /** Stores a znode and returns the change, or null if the cached version is at least as new. */
-  put(path: string, data: Uint8Array, stat: Stat): CacheChange | null {
+  put(path: string, data: Uint8Array, stat: Pick<Stat, 'version' | 'czxid' | 'mzxid'>): CacheChange | null {
     const previous = this.byPath.get(path) ?? null;
     // Compare versions too, because all writes of one multi have the same zxid.
     if (previous !== null && (previous.mzxid > stat.mzxid || (previous.mzxid === stat.mzxid && previous.version >= stat.version)))

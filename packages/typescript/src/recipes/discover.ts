@@ -13,7 +13,7 @@ export class Discovery implements AsyncDisposable {
    * @internal
    */
   constructor(sessions: Sessions, path: string) {
-    this.cache = new Cache(sessions, path);
+    this.cache = new Cache(sessions, path, 'children');
   }
 
   /** Resolves after the initial load. {@link Recipes.discover} already waits for the initial load before it returns. */
@@ -48,7 +48,7 @@ export class Discovery implements AsyncDisposable {
     return this.instances;
   }
 
-  /** Stops updating the list. */
+  /** Stops updating the list. Later reads fail. */
   close(): Promise<void> {
     return this.cache.close();
   }

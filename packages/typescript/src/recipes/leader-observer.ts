@@ -15,7 +15,7 @@ export class LeaderObserver implements AsyncDisposable {
    * @internal
    */
   constructor(sessions: Sessions, path: string) {
-    this.cache = new Cache(sessions, checkedPath(path));
+    this.cache = new Cache(sessions, checkedPath(path), 'children');
   }
 
   /** Resolves after the initial load. {@link Recipes.observeLeader} already waits for the initial load before it returns. */
@@ -60,7 +60,7 @@ export class LeaderObserver implements AsyncDisposable {
     }
   }
 
-  /** Stops following the election. */
+  /** Stops following the election. Later reads fail. */
   close(): Promise<void> {
     return this.cache.close();
   }

@@ -212,7 +212,7 @@ export class Recipes implements AsyncDisposable {
     return boundedStart(
       path,
       options,
-      () => new Cache(this.sessions, path, false),
+      () => new Cache(this.sessions, path, 'root'),
       (cache) => cache.close(),
     );
   }

@@ -16,4 +16,4 @@ export { GroveError } from './grove-error';
 export { ReadOvertakenError } from './read-overtaken-error';
 export { DataFormatError, decodeJson, withAccessors } from './data-accessors';
 export type { DataAccessors, EventAccessors } from './data-accessors';
-export { internalListener } from './internal-listeners';
+export { TransactionListener } from './transactions';

@@ -41,6 +41,11 @@ export class OvertakenReads {
     return this.last !== null || this.head < this.events.length;
   }
 
+  /** The zxid of the first delayed event, or Infinity if there is none. */
+  get delayedZxid(): number {
+    return this.events[this.head]?.event.zxid ?? Infinity;
+  }
+
   /** Must be called for every response. */
   onAnswered(request: PendingRequest): void {
     // `last` may have been withdrawn, but the write after it never is.

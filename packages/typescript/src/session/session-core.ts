@@ -24,11 +24,10 @@ import {
 } from './cluster-mismatch-error';
 import { ConnectionAttempt } from './connection-attempt';
 import { ConnectionMonitor } from './connection-monitor';
-import { withEventAccessors, type EventAccessors } from './data-accessors';
+import { withEventAccessors } from './data-accessors';
 import { DeliveryOrder, type ResponseHandler } from './delivery-order';
 import { EndpointRotation } from './endpoint-rotation';
 import { ForeignStreak } from './foreign-streak';
-import { needsAccessors, reachesApplication } from './internal-listeners';
 import { guard, throwLater } from './listener-errors';
 import { OvertakenReads } from './overtaken-reads';
 import { Answer, CallbackRequest, PendingRequests, type PendingRequest, type RequestCallback } from './pending-requests';
@@ -39,6 +38,7 @@ import { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
 import { Confirmation, type SessionState, type StateListener } from './session-state';
 import { StateNotifier } from './state-notifier';
+import { OpenTransactions, TransactionListener } from './transactions';
 import { WatchPosition } from './watch-position';
 import { WatchRegistry, type PersistentTarget, type SessionWatchEvent, type WatchListener } from './watch-registry';
 import { beginWatchReplay } from './watch-replay';
@@ -85,6 +85,7 @@ export class SessionCore implements SessionResponseVisitor {
   private readonly rotation: EndpointRotation;
   private readonly foreignStreak: ForeignStreak;
   private readonly order: DeliveryOrder;
+  private readonly transactions: OpenTransactions;
   private readonly notifier: StateNotifier;
   private readonly writer: RequestWriter;
   private readonly monitor: ConnectionMonitor;
@@ -130,6 +131,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.foreignStreak = new ForeignStreak(options.endpoints.length);
     this.expectedCluster = pinnedCluster(options.clusterId);
     this.order = new DeliveryOrder(ports.clock);
+    this.transactions = new OpenTransactions(ports.clock, this.order);
     this.notifier = new StateNotifier(ports.clock);
     this.writer = new RequestWriter(options, this.pending, this.readOnlyLogins, (request, code, message) =>
       this.fail(request, code, message),
@@ -162,6 +164,11 @@ export class SessionCore implements SessionResponseVisitor {
   get state(): SessionState {
     this.updateState();
     return this.notifier.state;
+  }
+
+  /** True if the session is connected, and its watches have received the events that they missed. */
+  get isCaughtUp(): boolean {
+    return this.state === 'CONNECTED' && !this.position.isReplaying;
   }
 
   /** The highest zxid received in any response or event. */
@@ -290,6 +297,7 @@ export class SessionCore implements SessionResponseVisitor {
     const sent = writes.filter(({ sequence }) => sequence !== 0).length;
     const counts = writes.length === 0 ? '' : ` (writes with an unknown outcome: ${sent}; never sent: ${writes.length - sent})`;
     const message = (this.closeRequested ? `${CLOSED_MESSAGE} before the cluster responded` : 'the client was stopped') + counts;
+    this.closeRequested = true;
     this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, message);
   }
 
@@ -429,7 +437,11 @@ export class SessionCore implements SessionResponseVisitor {
       (isValid) => {
         if (!isValid && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a malformed SessionResponse`);
         if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
+        this.completeTransactions();
         if (this.overtaken.nextEvent(0) !== undefined) this.order.inOrder(() => this.deliverDelayed(0));
+        // A full frame can end with a zxid that the replica does not mark as complete. The pong does.
+        const isUndecided = !this.transactions.isEmpty && this.position.cursor !== undefined && !this.position.isReplaying;
+        if (isUndecided && this.attempt === attempt && !attempt.pings.isWaiting) this.writer.ping(attempt, nowMs);
       },
     );
   }
@@ -533,19 +545,30 @@ export class SessionCore implements SessionResponseVisitor {
     }
   }
 
-  /** Delivers the delayed events that are due before a response at `zxid`. Returns false if some of them must wait for continuations. */
-  private deliverDelayed(zxid: number): boolean {
-    for (let next = this.overtaken.nextEvent(zxid); next !== undefined; next = this.overtaken.nextEvent(zxid)) {
+  /**
+   * Delivers the delayed events that are due before a response at `zxid`, and the transactions before `nextEventZxid`. Returns false if
+   * some events must wait for continuations.
+   */
+  private deliverDelayed(zxid: number, nextEventZxid = Infinity): boolean {
+    for (;;) {
+      this.completeTransactions(nextEventZxid);
+      const next = this.overtaken.nextEvent(zxid);
+      if (next === undefined) return true;
       if (this.order.holds(next.event.zxid, 'callback')) return false;
       this.overtaken.shiftEvent();
       if (this.end === null) this.dispatch(next.event, next.oneShot, next.targets);
     }
-    return true;
+  }
+
+  /** Delivers the transactions of which no event is outstanding. Inside a frame, the next event may belong to the last zxid. */
+  private completeTransactions(nextEventZxid = Infinity): void {
+    if (this.transactions.isEmpty) return;
+    this.transactions.completeUpTo(Math.min(this.position.watchedZxid, nextEventZxid - 1, this.overtaken.delayedZxid - 1));
   }
 
   onEvent(received: KnownEvent): void {
     const { zxid } = received;
-    if (this.attempt === null || !this.deliverDelayed(0) || this.order.holds(zxid, 'callback')) return;
+    if (this.attempt === null || !this.deliverDelayed(0, zxid) || this.order.holds(zxid, 'callback')) return;
     this.position.observeEvent(zxid, received.cursor);
     const event = this.eventOf(received);
     if (event === null) return;
@@ -567,9 +590,15 @@ export class SessionCore implements SessionResponseVisitor {
 
   /** Calls the listeners of an event. Adds to `listeners`. */
   private dispatch(event: SessionWatchEvent, listeners: WatchListener[], targets: readonly PersistentTarget[]): void {
-    for (const target of targets) if (target.listeners.has(target.listener)) listeners.push(target.listener.onEvent);
-    if (listeners.some(reachesApplication)) this.order.markDelivered(event.zxid, false);
-    const delivered = listeners.some(needsAccessors) ? withEventAccessors(event) : (event as typeof event & EventAccessors);
+    for (const target of targets) {
+      if (!target.listeners.has(target.listener)) continue;
+      const { onEvent } = target.listener;
+      if (onEvent instanceof TransactionListener) this.transactions.add(onEvent, target, event);
+      else listeners.push(onEvent);
+    }
+    if (listeners.length === 0) return;
+    this.order.markDelivered(event.zxid, false);
+    const delivered = withEventAccessors(event);
     for (const listener of listeners) guard(this.ports.clock, () => listener(delivered));
   }
 
@@ -648,9 +677,10 @@ export class SessionCore implements SessionResponseVisitor {
     const attempt = this.attempt;
     this.attempt = null;
     attempt?.connection.close();
-    this.watches.clear();
+    const watches = this.watches.clear();
     this.accessListeners.clear();
     this.notifier.setState(state);
+    if (!this.closeRequested) for (const watch of watches) guard(this.ports.clock, () => watch.onSessionEnded?.(code));
     for (const request of this.pending.drain()) {
       if (request.isInternal) continue;
       const isUnknown = request.sequence !== 0 && request.type !== 'close';

@@ -1,5 +1,6 @@
 import type { AddWatchRequest, EventDetails, SetWatchesRequest, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
 import type { EventAccessors } from './data-accessors';
+import type { TransactionListener } from './transactions';
 
 /** A change reported by one of the session's watches. Listeners receive it with {@link EventAccessors}. */
 export interface SessionWatchEvent extends EventDetails {
@@ -23,8 +24,10 @@ export type PersistentOptions = Pick<AddWatchRequest, 'types' | 'withData' | 'wi
  */
 export interface PersistentListener {
   readonly options?: PersistentOptions;
-  readonly onEvent: WatchListener;
+  readonly onEvent: WatchListener | TransactionListener;
   readonly onLost: (code: number) => void;
+  /** Called if the session ends although the application has not closed it. */
+  readonly onSessionEnded?: (code: number) => void;
 }
 
 /** A listener that is due to receive an event, provided that it is still in `listeners`. */
@@ -172,9 +175,12 @@ export class WatchRegistry {
     return byType[type];
   }
 
-  clear(): void {
+  /** Removes all watches, and returns the listeners of the persistent ones. */
+  clear(): PersistentListener[] {
+    const removed = [...this.persistent.values(), ...this.recursive.values()].flatMap((listeners) => [...listeners]);
     for (const registry of [this.persistent, this.recursive]) for (const path of [...registry.keys()]) drop(registry, path);
     for (const registry of Object.values(this.oneShot)) registry.clear();
+    return removed;
   }
 
   /** Starts deduplicating replayed events. The server may replay a change once for each watch that covers it. */

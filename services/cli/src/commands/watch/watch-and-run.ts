@@ -77,18 +77,16 @@ async function withReports(watching: Watching): Promise<number> {
 }
 
 async function runAfterChanges(watching: Watching): Promise<number> {
-  const { context, grove, cache, command, options, stopping } = watching;
+  const { context, cache, command, options, stopping } = watching;
   const { terminal } = context;
   const changed = new ChangeFlag();
   cache.onChange(() => changed.set());
   let retryMs = RETRY_MS_MIN;
   let existed = true;
   for (let runs = 0; ;) {
-    const { input, exists } = await afterPendingEvents(grove, stopping, () => {
-      changed.clear();
-      return { input: inputOf(watching), exists: cache.get() !== undefined };
-    });
     stopping.throwIfAborted();
+    changed.clear();
+    const [input, exists] = [inputOf(watching), cache.get() !== undefined];
     // A script waits for the runs, and would hang on a mistyped path.
     if (input === undefined && runs === 0 && options.count !== undefined)
       throw new CliError(`NONODE: ${cache.path} does not exist; create it, or pass --json to run the command anyway`);
@@ -126,24 +124,6 @@ function isOutputClosed(): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPIPE';
   }
-}
-
-/**
- * Calls `read` at a moment when the cache holds no partial transaction. The events of one write can arrive in several frames, but a
- * response never arrives between them, and later events wait for the response's continuation.
- */
-function afterPendingEvents<T>(grove: Recipes, stopping: AbortSignal, read: () => T): Promise<T> {
-  stopping.throwIfAborted();
-  return new Promise<T>((resolve, reject) => {
-    const onAbort = (): void => reject(stopping.reason as Error);
-    stopping.addEventListener('abort', onAbort);
-    // NOAUTH is a response too. If the session has ended instead, the cache holds the last known state, and reloads in the next session.
-    grove.client
-      .exists('/')
-      .then(read, read)
-      .then(resolve, reject)
-      .finally(() => stopping.removeEventListener('abort', onAbort));
-  });
 }
 
 async function runOnce({ context, grove, cache, command }: Watching, input: Uint8Array, exists: boolean): Promise<number> {
