@@ -6,7 +6,7 @@ export { checkFunction, checkOptions, isObjectLiteral, optionTypes } from './arg
 export { GroveClient } from './client';
 export type { AddWatchOptions, AuthOptions, ChildrenOptions, ConnectOptions, CreateOptions } from './client-options';
 export type { DeleteOptions, FreshnessOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions } from './client-options';
-export { isRenewable } from './client-options';
+export { hasRenewableCredentials } from './tls';
 export type { Auth, PasswordSource, TokenSource, VersionOption, WatchHandle } from './client-options';
 export type { AbortOptions, ClientPutOptions, CloseOptions, SubtreeOptions, UpdateOptions } from './client-options';
 export { checkSameCluster } from './cluster-check';

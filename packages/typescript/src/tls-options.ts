@@ -28,6 +28,9 @@ export interface TlsOptions {
   readonly serverName?: string;
 }
 
+/** The key types and curves for which Node.js offers a TLS signature algorithm. */
+const KEY_TYPES = /^(rsa|rsa-pss|ed25519|prime256v1|secp384r1|secp521r1|ml-dsa-65|ml-dsa-87)$/;
+
 const parts = ['ca', 'cert', 'key'] as const;
 type Part = (typeof parts)[number];
 type Pems = Partial<Record<Part, Buffer>>;
@@ -106,6 +109,10 @@ function checkPems(pems: Pems, labelOf: (part: Part) => string): void {
     );
   const certificate = labeled(`${labelOf('cert')} is not a certificate`, () => new X509Certificate(cert));
   const privateKey = labeled(`${labelOf('key')} is not an unencrypted private key`, () => createPrivateKey(key));
+  // OpenSSL would load another key, find no signature algorithm for it, and connect without the certificate.
+  const keyType = privateKey.asymmetricKeyDetails?.namedCurve ?? privateKey.asymmetricKeyType ?? 'unknown';
+  if (!KEY_TYPES.test(keyType))
+    throw new Error(`${labelOf('key')} has the unsupported key type ${keyType}; use RSA, Ed25519, or ECDSA with P-256, P-384 or P-521`);
   // A secure context would accept a key of another type than the certificate's.
   if (!certificate.checkPrivateKey(privateKey))
     throw new Error(`${labelOf('key')} does not match ${labelOf('cert')}; use the key that this certificate was issued for`);

@@ -4,6 +4,7 @@ import { checkServerIdentity, createSecureContext, type ConnectionOptions, type 
 import { credentials as grpcCredentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { allowsKeyUsage } from '@grove/platform/key-usage';
 import { checkOptions } from './argument-checks';
+import { isRenewable, type ConnectOptions } from './client-options';
 import { tlsTypes } from './option-types';
 import { currentPems, type TlsOptions } from './tls-options';
 
@@ -43,6 +44,7 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
     if (current !== pems) [pems, loaded] = [current, load(current)];
     return loaded;
   });
+  if (options.certFile !== undefined) withCertificateFile.add(loaded.credentials);
   return loaded.credentials;
 }
 
@@ -61,6 +63,18 @@ function checkName(name: string, certificate: PeerCertificate): Error | undefine
  * placeholder SNI name that `sniNameFor` produces.
  */
 const loaders = new WeakMap<ChannelCredentials, () => LoadedTls>();
+
+const withCertificateFile = new WeakSet<ChannelCredentials>();
+
+/**
+ * Returns true if a rejected login may succeed later, because a function or a file can supply another credential. A certificate file does
+ * not count beside a fixed password or token, which may be the one that was rejected.
+ * @internal
+ */
+export function hasRenewableCredentials({ auth = [], tls, credentials }: Pick<ConnectOptions, 'auth' | 'tls' | 'credentials'>): boolean {
+  if (auth.length > 0) return auth.some(isRenewable);
+  return credentials === undefined ? tls?.certFile !== undefined : withCertificateFile.has(credentials);
+}
 
 /** Returns the credentials for a new connection, which have the current content of any TLS files. */
 export function currentCredentials(credentials: ChannelCredentials): ChannelCredentials {

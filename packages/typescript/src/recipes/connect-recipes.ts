@@ -1,4 +1,4 @@
-import { connect, isRenewable, pause, withEnvironment, type Acl, type ConnectOptions } from '../index';
+import { connect, hasRenewableCredentials, pause, withEnvironment, type Acl, type ConnectOptions } from '../index';
 import { Recipes } from './recipes';
 import { Sessions, type SessionsPorts } from './sessions';
 
@@ -17,7 +17,7 @@ export async function connectRecipes(options: RecipesOptions = {}): Promise<Reci
   const { acl, ...clientOptions } = resolved;
   const first = await connect(clientOptions);
   const ports: SessionsPorts = {
-    hasRenewableCredentials: resolved.auth?.some(isRenewable) === true,
+    hasRenewableCredentials: hasRenewableCredentials(resolved),
     open: (signal) => {
       const { clusterId } = sessions.latest;
       return connect({

@@ -188,7 +188,7 @@ export class SubtreeMirror {
       if (type === 'deleted') change = znodes.delete(path);
       // If the parent is unreadable, only a listing shows whether the znode belongs in the cache.
       else if (path !== this.path && (znodes.get(path) ?? znodes.get(parentOf(path))) === undefined) this.scheduleAudit();
-      else if (data !== undefined && stat !== undefined) change = znodes.put(path, data, stat);
+      else if (stat !== undefined) change = znodes.put(path, data ?? new Uint8Array(0), stat);
       if (change !== null) changes.push(change);
     }
     return changes;

@@ -72,7 +72,10 @@ async function respond(request: Request): Promise<void> {
   try {
     send({ id, result: (await execute(request, controller.signal)) ?? {} });
   } catch (error) {
-    send({ id, error: reportOf(error, clients.get(client)) });
+    const report = reportOf(error, clients.get(client));
+    // A read of a cache or discovery needs no session, so this code can only mean that it is closed.
+    const isClosed = ['inspect', 'cached', 'instances'].includes(request.op) && report.name === 'SESSIONEXPIRED';
+    send({ id, error: isClosed ? { ...report, name: 'CLOSED' } : report });
   } finally {
     running.delete(id);
   }

@@ -12,8 +12,8 @@ Standard input of COMMAND:
   by default   the znode's data, byte for byte. COMMAND does not run while the znode does not exist.
   with --json  {"path", "name", "data", "encoding"}. The encoding is "utf8", or "base64" for binary data. If the
                znode does not exist, "data" is null.
-  with -r      the same object, with a nested "children" array, sorted by name. Unreadable znodes and their
-               descendants are omitted.
+  with -r      the same object, with a nested "children" array, sorted by name. A znode that becomes unreadable
+               keeps its last state, and grove reports NOAUTH. A znode that was never readable is omitted.
 
 Environment variables passed to COMMAND:
   GROVE_WATCH_PATH    the PATH argument
