@@ -185,7 +185,7 @@ export class Writer {
       version = { ...version, aversion: version.aversion + 1 };
       return outcome;
     };
-    let outcome: Outcome = 0;
+    let outcome: number | Problem = 0;
     if (setsData && changesAcl && !isTemporary) {
       const [common, caller] = [commonAcl(existing.acl, znode.acl ?? []), await cluster.caller()];
       const needed = Right.read | Right.write | Right.admin;
