@@ -1,5 +1,5 @@
 /** The features that a client may lack. README.md lists the scenarios that need each. */
-export type Capability = 'sessionStream' | 'quotas' | 'kazooNaming';
+export type Capability = 'sessionStream' | 'quotas';
 
 /** A scenario, or another check that runs once per client. */
 export interface Needs {

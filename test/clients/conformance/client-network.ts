@@ -3,6 +3,9 @@ import { pause } from '../../cluster/until';
 
 /** How long a replica gets to act on a delayed request, before its connection is reset. */
 const DELIVERY_MS = 200;
+const PREFACE_BYTES = 24;
+const FRAME_HEADER_BYTES = 9;
+const HEADERS_FRAME = 1;
 
 /** One TCP proxy per replica, for one client. The proxies inject faults, and search the plaintext traffic for markers. */
 export class ClientNetwork {
@@ -12,6 +15,8 @@ export class ClientNetwork {
   tap: (() => (bytes: Buffer) => void) | null = null;
   /** The number of bytes that the replicas have sent to the client. */
   receivedBytes = 0;
+  /** The number of calls that the client has begun, counted as HTTP/2 HEADERS frames. Requires plaintext. */
+  calls = 0;
   private readonly proxies: FaultProxy[] = [];
   private lostResponse: { readonly marker: string; readonly onSent: () => void } | null = null;
   private delayed: { readonly marker: string; deliver?: () => Promise<void> } | null = null;
@@ -85,11 +90,24 @@ export class ClientNetwork {
     for (const proxy of this.proxies) void proxy.close();
   }
 
+  /** Returns a listener for the bytes that a client sends on one connection. */
+  private callCounter(): (bytes: Buffer) => void {
+    let [unread, skipped] = [Buffer.alloc(0), PREFACE_BYTES];
+    return (bytes) => {
+      unread = Buffer.concat([unread, bytes]);
+      for (; unread.length >= skipped + FRAME_HEADER_BYTES; skipped += FRAME_HEADER_BYTES + unread.readUIntBE(skipped, 3))
+        if (unread[skipped + 3] === HEADERS_FRAME) this.calls += 1;
+      [unread, skipped] = [unread.subarray(skipped), Math.max(0, skipped - unread.length)];
+    };
+  }
+
   private inspect(connection: ProxiedConnection, index: number): void {
     const { client, server: replica } = connection;
     const tap = this.tap?.();
+    const countCalls = this.callCounter();
     client.on('data', (bytes: Buffer) => {
       if (connection.discardsRequests) return;
+      countCalls(bytes);
       tap?.(bytes);
       if (this.delayed !== null && bytes.includes(this.delayed.marker)) {
         connection.discardsRequests = connection.discardsResponses = connection.keepsServerOpen = true;

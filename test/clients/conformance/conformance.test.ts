@@ -11,6 +11,7 @@ import { coordinationScenarios } from './scenarios/coordination';
 import { failoverScenarios } from './scenarios/failover';
 import { interoperationScenarios } from './scenarios/interoperation';
 import { lockCostScenarios } from './scenarios/lock-cost';
+import { lockLossScenarios } from './scenarios/lock-loss';
 import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
@@ -18,6 +19,7 @@ import { queueCostScenarios } from './scenarios/queue-cost';
 import { reentrancyScenarios } from './scenarios/reentrancy';
 import { sessionScenarios } from './scenarios/sessions';
 import { treeScenarios } from './scenarios/tree';
+import { waitScenarios } from './scenarios/waits';
 import { watchScenarios } from './scenarios/watches';
 import { startTestClusters } from './test-clusters';
 
@@ -35,6 +37,8 @@ const table: Scenarios = {
   ...orderScenarios,
   ...lockScenarios,
   ...reentrancyScenarios,
+  ...lockLossScenarios,
+  ...waitScenarios,
   ...lockSessionScenarios,
   ...coordinationScenarios,
   ...lockCostScenarios,

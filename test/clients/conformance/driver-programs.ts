@@ -78,5 +78,5 @@ function javaDriver(name: string): DriverProgram | { readonly missing: string } 
   const built = buildJavaDriver(OUTPUT);
   if ('missing' in built) return built;
   const args = [...QUICK_JVM, '-cp', built.classPath, 'conformance.Main'];
-  return { name, file: 'java', args, lacks: ['sessionStream', 'quotas', 'kazooNaming'] };
+  return { name, file: 'java', args, lacks: ['sessionStream', 'quotas'] };
 }

@@ -116,7 +116,7 @@ export interface ClientOperations {
   lock: [LockRequest, { token: number; znode: string }];
   nestedLock: [{ outer: LockRequest; inner: LockRequest; afterRelease?: boolean }, object];
   leader: [AtPath, { leader: { data: string; token: number } | null }];
-  lead: [WithData, object];
+  lead: [WithData & { lingerMs?: number }, object];
   observeLeader: [AtPath, object];
   contend: [AtPath & { waiters: number }, { acquired: number; overlaps: number }];
   register: [WithData, object];
@@ -135,6 +135,7 @@ export interface HandleResults {
   inspect: { live?: boolean; error: ErrorReport | null; data?: string | null };
   lookUp: { found: number };
   held: { held: boolean; token: number };
+  update: object;
   stop: object;
   release: object;
   reject: object;
@@ -163,4 +164,4 @@ export type Notification =
   | { readonly event: 'leading'; readonly token: number }
   | { readonly event: 'leader'; readonly leader: { readonly data: string; readonly token: number } | null }
   | { readonly event: 'failed'; readonly error: ErrorReport }
-  | { readonly event: 'lost' | 'sessionLost' | 'held' | 'interrupted' };
+  | { readonly event: 'lost' | 'ended' | 'sessionLost' | 'held' | 'interrupted' };

@@ -36,6 +36,7 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
 
   async function run(scenario: Scenarios[string], participant: Participant, sharedRoot: string, rendezvous: Rendezvous): Promise<void> {
     const { admin, main } = clusters;
+    const { program } = participant;
     const root = `${sharedRoot}/${participant.driver.name}`;
     const clients: Client[] = [];
     const drivers: Driver[] = [];
@@ -56,11 +57,12 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
           clients.push(client);
           return client;
         },
-        startDriver: (args) => {
-          const driver = new Driver(participant.program, args);
+        startDriver: (args, env) => {
+          const driver = new Driver({ ...program, env: { ...program.env, ...env } }, args);
           drivers.push(driver);
           return driver;
         },
+        has: (needs) => appliesTo(program, { needs }),
         network: async (targets = main.endpoints()) => {
           const network = await ClientNetwork.start(targets);
           networks.push(network);

@@ -1,6 +1,6 @@
-import type { GroveClient } from '@grove/typescript';
+import type { Acl, GroveClient } from '@grove/typescript';
 import { until } from '../../cluster/until';
-import type { Needs } from './capabilities';
+import type { Capability, Needs } from './capabilities';
 import type { ClientNetwork } from './client-network';
 import { ClientError, EVENTUALLY_MS, type Client, type Driver } from './driver';
 import type { ConnectArguments, ErrorReport } from './protocol';
@@ -11,6 +11,11 @@ export const AT_ONCE_MS = 5_000;
 
 /** The shortest session that a cluster allows by default. A busy machine could lose a shorter one. */
 export const SHORT_SESSION_MS = 4_000;
+
+const ALL = 31;
+export const OPEN: Acl[] = [{ rights: ALL, identity: { scheme: 'world', id: 'anyone' } }];
+/** An ACL that denies the scenarios' anonymous clients everything. */
+export const PRIVATE: Acl[] = [{ rights: ALL, identity: { scheme: 'user', id: 'ann' } }];
 
 /** The environment of one scenario for one client. The scenario runs for all clients at the same time. */
 export interface ScenarioContext {
@@ -29,7 +34,8 @@ export interface ScenarioContext {
   /** Connects a client, by default to the main cluster. The client is closed after the scenario. */
   readonly connect: (options?: Partial<ConnectArguments>) => Promise<Client>;
   /** Starts another process of the driver. It is killed after the scenario. */
-  readonly startDriver: (args?: readonly string[]) => Driver;
+  readonly startDriver: (args?: readonly string[], env?: Readonly<Record<string, string>>) => Driver;
+  readonly has: (capability: Capability) => boolean;
   /** Starts proxies, by default for the main cluster. They are closed after the scenario. */
   readonly network: (targets?: readonly string[]) => Promise<ClientNetwork>;
   /** Waits until every client that is still running the scenario has called this function, then runs one caller's `action`. */
@@ -64,6 +70,15 @@ export async function eventually(probe: () => unknown, expected: unknown, timeou
 /** Returns the number of children of a znode in the latest state, or 0 if the znode does not exist. */
 export async function childCount(admin: GroveClient, path: string): Promise<number> {
   return (await admin.exists(path, { consistency: 'linearizable' }))?.numChildren ?? 0;
+}
+
+/** Returns the paths of the ephemeral znodes in a subtree in the latest state, oldest first. */
+export async function ephemeralsIn(admin: GroveClient, root: string): Promise<string[]> {
+  const { nodes } = await admin.getSubtree(root, { consistency: 'linearizable' });
+  return nodes
+    .flatMap(({ path, stat }) => (stat?.kind === 'ephemeral' ? [{ path, czxid: stat.czxid }] : []))
+    .sort((a, b) => a.czxid - b.czxid)
+    .map(({ path }) => path);
 }
 
 /** Returns the numbers from 1 to `count`. */

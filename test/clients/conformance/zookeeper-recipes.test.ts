@@ -3,7 +3,6 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { participantCommands, startLibrary, type Acquire, type Library } from '../zookeeper/participants';
 import { sharingRows } from '../zookeeper/sharing-table';
-import { appliesTo } from './capabilities';
 import { Driver, EVENTUALLY_MS, type Client, type Lock, type Pending } from './driver';
 import { driverPrograms } from './driver-programs';
 
@@ -52,7 +51,6 @@ afterAll(() => cluster.close());
 
 for (const program of programs) {
   describe(`the ${program.name} client`, () => {
-    const holders = HOLDERS.filter(({ request }) => !('naming' in request) || appliesTo(program, { needs: 'kazooNaming' }));
     let driver: Driver;
     let client: Client;
 
@@ -140,7 +138,7 @@ for (const program of programs) {
       const name = `${library}'s ${recipe}`;
       const isSemaphore = recipe.includes('Semaphore');
       const newCases = (): { path: string; cell: string; request: (typeof HOLDERS)[number]['request'] }[] =>
-        holders.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
+        HOLDERS.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
 
       testWith(library, `P12 ${name} arrives after Grove`, async (acquire) => {
         const cases = await Promise.all(

@@ -205,6 +205,8 @@ func (c *client) lead(r *request) {
 			if <-held.Done(); errors.Is(context.Cause(held), grove.ErrLockLost) {
 				emit(object{"handle": r.ID, "event": "lost"})
 			}
+			time.Sleep(time.Duration(r.LingerMs) * time.Millisecond)
+			emit(object{"handle": r.ID, "event": "ended"})
 			return nil
 		})
 		if err != nil && ctx.Err() == nil {

@@ -24,7 +24,7 @@ type request struct {
 	Linearizable, Sequential, Parents, Resume                     bool
 	Subtree, BreakLocks, Recursive, Unobserved, States, Close     bool
 	AllowReadOnly, Snapshots, AfterRelease                        bool
-	MinZxid, TTLMs, DelayMs, CountHard, BytesHard                 int64
+	MinZxid, TTLMs, DelayMs, LingerMs, CountHard, BytesHard       int64
 	PageSize, Permits                                             int32
 	Waiters, Count                                                int
 	Priority                                                      *int

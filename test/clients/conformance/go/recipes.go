@@ -49,6 +49,8 @@ func useHandle(handle any, r *request) (object, error) {
 			}
 		}
 		return object{"found": found}, nil
+	case "update":
+		return nil, handle.(*grove.Registration).Update(context.Background(), r.Data)
 	case "held":
 		return object{"held": handle.(*block).lock.Err() == nil, "token": handle.(*block).lock.Token()}, nil
 	case "reject":

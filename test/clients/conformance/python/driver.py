@@ -231,7 +231,7 @@ class Driver:
             case "register":
                 self._handles[number] = await call(client.register, path, data_of(request))
             case "lead":
-                self._handles[number] = candidacy = Candidacy()
+                self._handles[number] = candidacy = Candidacy(seconds(request, "lingerMs") or 0)
                 candidacy.campaigns = self._spawn(self._style.lead(number, client, path, data_of(request), candidacy))
             case "observeLeader":
                 self._handles[number] = observer = await call(client.observe, path)
@@ -277,6 +277,8 @@ class Driver:
                 return status
             case "instances":
                 return {"instances": [encode(instance.data) for instance in handle.instances]}
+            case "update":
+                await self._call(handle.update, data_of(request))
             case "held":
                 return {"held": handle.lock.held, "token": handle.lock.token}
             case "release" if isinstance(handle, HeldLock):

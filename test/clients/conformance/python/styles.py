@@ -19,6 +19,9 @@ class Candidacy:
     campaigns: asyncio.Task[None]
     is_leading = is_stopped = False
 
+    def __init__(self, linger: float) -> None:
+        self.linger = linger
+
 
 class Tally:
     """Counts the grants of one lock."""
@@ -102,7 +105,9 @@ class Blocking:
                 if leadership.wait_lost(0.02):
                     candidacy.is_leading = False
                     emit({"handle": handle, "event": "lost"})
-                    return
+                    break
+            time.sleep(candidacy.linger)
+            emit({"handle": handle, "event": "ended"})
 
         await self.call(client.lead, path, work, data)
 
@@ -166,6 +171,8 @@ class Asyncio:
             except asyncio.CancelledError:
                 if not leadership.held:
                     emit({"handle": handle, "event": "lost"})
+                await asyncio.sleep(candidacy.linger)
+                emit({"handle": handle, "event": "ended"})
                 raise
 
         await client.lead(path, work, data)

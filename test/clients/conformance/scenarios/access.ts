@@ -74,6 +74,9 @@ export const accessScenarios: Scenarios = {
     const { signer } = context.clusters;
     const client = await context.connect({ token: signer.token({ sub: 'bo' }) });
     expect((await client.call('whoAmI', {})).identities).toContainEqual({ scheme: 'oidc', id: 'bo' });
+    const path = `${context.root}/private`;
+    await client.call('create', { path, data: '', acl: [{ scheme: 'oidc', id: 'bo', permissions: ALL }] });
+    await (await client.open('lock', { path: `${path}/lock` })).ask('release');
     await failure(connectAndLock(context, { token: signer.token({ sub: 'bo', exp: Date.now() / 1_000 - 600 }) }), 'AUTHFAILED');
   },
 

@@ -1,12 +1,7 @@
-import type { Acl } from '@grove/typescript';
-import type { Handle } from '../driver';
-import { eventually, failure, upTo, type Scenarios } from '../scenario';
+import { fromBase64, type Handle } from '../driver';
+import { AT_ONCE_MS, OPEN, PRIVATE, eventually, failure, upTo, type Scenarios } from '../scenario';
 import { instancesOf } from './locks';
 import { contentsOf } from './watches';
-
-const ALL = 31;
-const OPEN: Acl[] = [{ rights: ALL, identity: { scheme: 'world', id: 'anyone' } }];
-const PRIVATE: Acl[] = [{ rights: ALL, identity: { scheme: 'user', id: 'ann' } }];
 
 /** Waits until the caches and discoveries report the error and are not live, or, for null, until they are live. */
 async function statusBecomes(views: readonly Handle[], error: string | null): Promise<void> {
@@ -58,6 +53,31 @@ export const cacheScenarios: Scenarios = {
     await statusBecomes(views, null);
     await admin.setData(`${root}/a`, 'new');
     expect(await cache.awaitEvents('cacheChange')).toMatchObject([{ data: 'new' }]);
+  },
+
+  'a cache or discovery keeps its contents during an outage, and is not live': async ({ admin, connect, network, root }) => {
+    const proxies = await network();
+    const client = await connect({ endpoints: proxies.endpoints });
+    await client.call('create', { path: `${root}/a`, data: 'old' });
+    const views = [await client.open('cache', { path: root }), await client.open('discover', { path: root })] as const;
+    const [cache, discovery] = views;
+    const shown = async (): Promise<unknown> => [await contentsOf(cache, root), await instancesOf(discovery)];
+    proxies.partition();
+    await admin.setData(`${root}/a`, 'new');
+    for (const view of views) await eventually(async () => (await view.ask('inspect')).live ?? false, false, AT_ONCE_MS);
+    expect(await shown()).toEqual([{ '.': '', './a': 'old' }, ['old']]);
+    proxies.heal();
+    await eventually(shown, [{ '.': '', './a': 'new' }, ['new']]);
+    await statusBecomes(views, null);
+  },
+
+  'discovery lists only children, oldest first, and fails after it is closed': async ({ client, root: path }) => {
+    for (const name of ['b', 'c', 'c/grandchild', 'a']) await client.call('create', { path: `${path}/${name}`, data: name });
+    const discovery = await client.open('discover', { path });
+    for (const name of ['a/grandchild', '0']) await client.call('create', { path: `${path}/${name}`, data: name });
+    await eventually(async () => (await discovery.ask('instances')).instances.map(fromBase64), ['b', 'c', 'a', '0']);
+    await discovery.ask('stop');
+    await failure(discovery.ask('instances'), 'CLOSED');
   },
 
   'P3: a cache never shows half of a multi': async ({ admin, connect, root }) => {

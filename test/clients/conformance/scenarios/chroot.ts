@@ -1,4 +1,4 @@
-import { fromBase64 } from '../driver';
+import { fromBase64, type Client } from '../driver';
 import { eventually, failure, type Scenarios } from '../scenario';
 
 export const chrootScenarios: Scenarios = {
@@ -55,6 +55,23 @@ export const chrootScenarios: Scenarios = {
     const discovery = await client.open('discover', { path: '/service' });
     expect((await discovery.ask('instances')).instances.map(fromBase64)).toEqual(['host-a']);
     expect((await failure(connect({ endpoints, chroot: '/other' }), 'BADARGUMENTS', 'OTHER')).message).toContain('chroot');
+  },
+
+  'the recipes create a missing chroot as a persistent znode': async ({ admin, connect, root }) => {
+    const path = '/a/b';
+    const recipes: Record<string, (client: Client) => Promise<unknown>> = {
+      lock: (client) => client.open('lock', { path }),
+      election: (client) => client.open('lock', { path, kind: 'leader' }),
+      registration: (client) => client.open('register', { path, data: '' }),
+      queue: (client) => client.call('queuePut', { path, data: '' }),
+      barrier: (client) => client.call('barrierCreate', { path }),
+      group: (client) => client.open('doubleBarrier', { path, count: 1 }),
+    };
+    for (const [name, use] of Object.entries(recipes)) {
+      const chroot = `${root}/${name}/app`;
+      await use(await connect({ chroot }));
+      expect([name, (await admin.exists(chroot, { consistency: 'linearizable' }))?.kind]).toEqual([name, 'persistent']);
+    }
   },
 
   'a chroot applies to queues': async ({ admin, connect, root }) => {

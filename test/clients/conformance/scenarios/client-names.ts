@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
 import { listSessions, listTraffic } from '@grove/typescript';
 import { superuser } from '../../../cluster/superuser';
-import { eventually, type ScenarioContext, type Scenarios } from '../scenario';
+import type { ConnectArguments } from '../protocol';
+import { childCount, eventually, type ScenarioContext, type Scenarios } from '../scenario';
 
 const operator = { auth: superuser.auth };
 
@@ -21,6 +22,24 @@ export const clientNameScenarios: Scenarios = {
     await client.open('lock', { path: `${root}/lock` });
     const [name = ''] = await namesAt(context, 1);
     expect(/^(.+)\/[\w.-]+\[(\d+)\]$/.exec(name)?.slice(1)).toEqual([hostname(), String(driver.pid)]);
+  },
+
+  'reads the environment only without endpoints, and an option overrides its variable': async (context) => {
+    const { admin, clusters, root, startDriver } = context;
+    const endpoints = [clusters.main.endpoint(1)];
+    const driver = startDriver([], { GROVE_ENDPOINTS: endpoints.join(), GROVE_CHROOT: `${root}/variable`, GROVE_CLIENT_NAME: 'variable' });
+    const lockWith = async (options: ConnectArguments, chroot: string, path: string): Promise<unknown> => {
+      const client = await driver.connect(options);
+      await client.open('lock', { path });
+      expect(await childCount(admin, chroot + path)).toBe(1);
+      const names = await namesAt(context, 1);
+      await client.call('close', {});
+      return names;
+    };
+    expect(await lockWith({ endpoints: [] }, `${root}/variable`, '/lock')).toEqual(['variable']);
+    const option = { chroot: `${root}/option`, clientName: 'option' };
+    expect(await lockWith({ endpoints: [], ...option }, option.chroot, '/lock')).toEqual(['option']);
+    expect(await lockWith({ endpoints }, '', `${root}/lock`)).toEqual([expect.stringContaining(`[${driver.pid}]`)]);
   },
 
   'connects with any name': async ({ connect, root }) => {

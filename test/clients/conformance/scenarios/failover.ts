@@ -64,8 +64,8 @@ export const failoverScenarios: Scenarios = {
     await lock.ask('release');
   },
 
-  'P13: a replica without a leader serves reads only with allowReadOnly': needing('sessionStream', async (context) => {
-    const { admin, clusters, connect, together, root: path } = context;
+  'P13: a replica without a leader serves reads only with allowReadOnly': async (context) => {
+    const { admin, clusters, connect, has, together, root: path } = context;
     const { main } = clusters;
     const [kept = 0, ...frozen] = main.ids;
     const endpoints = main.endpoints([kept]);
@@ -77,8 +77,10 @@ export const failoverScenarios: Scenarios = {
         for (const id of frozen) main.pause(id);
         await Promise.all([eventually(async () => (await main.status(kept)).ready, false), sleep(STALENESS_BOUND_MS)]);
       });
-      const tolerant = await connect({ endpoints, allowReadOnly: true });
-      expect(await tolerant.call('getData', { path })).toMatchObject({ data: 'old' });
+      if (has('sessionStream')) {
+        const tolerant = await connect({ endpoints, allowReadOnly: true });
+        expect(await tolerant.call('getData', { path })).toMatchObject({ data: 'old' });
+      }
       await failure(client.call('getData', { path, timeoutMs: 3_000 }), 'TIMEOUT', 'OPERATIONTIMEOUT', 'CONNECTIONLOSS');
       expect(client.received('state').map(({ state }) => state)).not.toContain('CONNECTED_READ_ONLY');
     } finally {
@@ -88,7 +90,7 @@ export const failoverScenarios: Scenarios = {
       });
     }
     expect(await client.call('getData', { path })).toMatchObject({ data: 'old' });
-  }),
+  },
 
   'P6: a read from a replica without a leader does not overtake the watch or the cache': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, network, together, root: path } = context;

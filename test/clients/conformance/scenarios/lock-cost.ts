@@ -1,8 +1,13 @@
+import { basename } from 'node:path/posix';
+import { pause, until } from '../../../cluster/until';
 import { needing } from '../capabilities';
+import { EVENTUALLY_MS } from '../driver';
 import type { LockKind } from '../protocol';
 import { childCount, eventually, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 
 const PERMITS = 3;
+const IDLE_WAITERS = 20;
+const IDLE_MS = 2_000;
 
 /** Returns the bytes that a client receives per waiter, while `count` waiters queue behind `holders` and then take their turns. */
 async function bytesPerWaiter(context: ScenarioContext, kind: LockKind, holders: readonly LockKind[], count: number): Promise<number> {
@@ -37,6 +42,29 @@ export const lockCostScenarios: Scenarios = {
   'the cost of a read lock does not grow with the number of readers': needing('sessionStream', (context: ScenarioContext) =>
     expectLevelCost(context, 'read', ['write']),
   ),
+
+  'an idle waiter makes no call per second, and never lists the queue': async ({ admin, connect, network, root: path }) => {
+    const proxies = await network();
+    const [holder, client] = [await connect(), await connect({ endpoints: proxies.endpoints })];
+    const [held, ahead] = [await holder.open('lock', { path }), holder.open('lock', { path })];
+    await eventually(() => childCount(admin, path), 2);
+    let hasListed = false;
+    void proxies.senderOf(basename(held.result.znode)).then(() => (hasListed = true));
+    const kinds = upTo(IDLE_WAITERS / 2).flatMap(() => ['exclusive', 'leader'] as const);
+    const waiters = kinds.map(async (kind) => (await client.open('lock', { path, kind })).ask('release'));
+    await eventually(() => childCount(admin, path), 2 + IDLE_WAITERS);
+    // The first calls, and a failover on a busy machine, may fall into any one period.
+    await until('a period with few calls', EVENTUALLY_MS / 2, async () => {
+      const before = proxies.calls;
+      await pause(IDLE_MS);
+      expect(proxies.calls - before).toBeLessThan(IDLE_WAITERS / 2);
+      return true;
+    }).finally(async () => {
+      await held.ask('release');
+      await Promise.all([(await ahead).ask('release'), ...waiters]);
+    });
+    expect([proxies.calls > 0, hasListed]).toEqual([true, false]);
+  },
 
   'a waiter far from the head of the queue gets a permit when its predecessors leave': async ({ admin, connect, driver, root: path }) => {
     const request = { path, kind: 'semaphore', permits: 2 } as const;

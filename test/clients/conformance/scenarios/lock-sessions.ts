@@ -1,4 +1,3 @@
-import { needing } from '../capabilities';
 import { childCount, eventually, failure, upTo, type Scenarios } from '../scenario';
 
 const HANDOVERS = 10;
@@ -67,7 +66,7 @@ export const lockSessionScenarios: Scenarios = {
     }
   },
 
-  "kazoo's naming creates a persistent path, and excludes the default naming": needing('kazooNaming', async ({ admin, client, root }) => {
+  "kazoo's naming creates a persistent path, and excludes the default naming": async ({ admin, client, root }) => {
     const path = `${root}/lock`;
     for (const [kind, tag] of [
       ['exclusive', '__lock__'],
@@ -82,7 +81,7 @@ export const lockSessionScenarios: Scenarios = {
     }
     expect(await admin.exists(path, { consistency: 'linearizable' })).toMatchObject({ kind: 'persistent' });
     await failure(client.open('lock', { path, kind: 'semaphore', permits: 2, naming: 'kazoo' }), 'BADARGUMENTS', 'OTHER');
-  }),
+  },
 
   "P12: a lock is refused while Curator's semaphore has a lease on its path": async ({ admin, client, root: path }) => {
     const lease = await admin.create(`${path}/leases/_c_x-lease-`, '', { parents: true, sequential: true, ephemeral: true });

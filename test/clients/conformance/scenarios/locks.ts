@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { until } from '../../../cluster/until';
 import { needing } from '../capabilities';
 import { EVENTUALLY_MS, fromBase64, type Client, type Handle } from '../driver';
-import { AT_ONCE_MS, childCount, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
+import { AT_ONCE_MS, childCount, ephemeralsIn, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 import { FOREIGN_REQUESTS_PER_SECOND } from '../test-clusters';
 
 /** Waits until `root` has exactly `count` lock nodes. The wait is too short for an abandoned lock node to expire. */
@@ -156,24 +156,25 @@ export const lockScenarios: Scenarios = {
     for (const path of [latch, semaphore]) await eventually(() => childCount(admin, path), 1, AT_ONCE_MS);
   },
 
-  "P12: a lock stays held while its identity's reads wait for the rate limit": needing(
-    'sessionStream',
-    async ({ clusters, connect, driver, root: path }) => {
-      const [sessionTimeoutMs, readersPerClient] = [4_000, 200];
-      const options = { endpoints: clusters.foreign.endpoints(), token: clusters.signer.token({ sub: driver.name }), sessionTimeoutMs };
-      const [holder, other] = await Promise.all([connect(options), connect(options)]);
-      const lock = await holder.open('lock', { path });
-      const operations = upTo(readersPerClient).map(() => ({ op: 'getData', path, timeoutMs: 15_000 }) as const);
-      const startMs = performance.now();
-      const results = await Promise.all([holder, other].map((client) => client.call('pipeline', { operations, tasks: true })));
-      expect(results.flatMap(({ outcomes }) => outcomes.flatMap(({ error }) => error ?? []))).toEqual([]);
-      // The limit allows a burst of one second's requests. The rest takes 7 s.
-      expect(performance.now() - startMs).toBeGreaterThan(((2 * readersPerClient) / FOREIGN_REQUESTS_PER_SECOND - 2) * 1_000);
-      expect(lock.received('lost')).toEqual([]);
-      expect(await lock.ask('held')).toMatchObject({ held: true });
-      await lock.ask('release');
-    },
-  ),
+  "P12: a lock stays held while its identity's reads wait for the rate limit": async ({ clusters, connect, driver, has, root: path }) => {
+    const [sessionTimeoutMs, readersPerClient] = [4_000, 200];
+    const options = { endpoints: clusters.foreign.endpoints(), token: clusters.signer.token({ sub: driver.name }), sessionTimeoutMs };
+    const [holder, other] = await Promise.all([connect(options), connect(options)]);
+    const lock = await holder.open('lock', { path });
+    const operations = upTo(readersPerClient).map(() => ({ op: 'getData', path, timeoutMs: 15_000 }) as const);
+    const startMs = performance.now();
+    const readAll = async (client: Client): Promise<unknown> => {
+      if (!has('sessionStream')) return Promise.all(operations.map(({ op, ...read }) => client.call(op, read)));
+      const { outcomes } = await client.call('pipeline', { operations, tasks: true });
+      return expect(outcomes.flatMap(({ error }) => error ?? [])).toEqual([]);
+    };
+    await Promise.all([holder, other].map(readAll));
+    // The limit allows a burst of one second's requests. The rest takes 7 s.
+    expect(performance.now() - startMs).toBeGreaterThan(((2 * readersPerClient) / FOREIGN_REQUESTS_PER_SECOND - 2) * 1_000);
+    expect(lock.received('lost')).toEqual([]);
+    expect(await lock.ask('held')).toMatchObject({ held: true });
+    await lock.ask('release');
+  },
 
   "P12: a released lock passes on only after the holder's pipelined writes": needing(
     'sessionStream',
@@ -211,6 +212,21 @@ export const lockScenarios: Scenarios = {
     await admin.delete(first.path);
     await eventually(() => instancesOf(discovery), [second.data]);
     await discovery.ask('stop');
+  },
+
+  'a registration keeps its latest data, although another client overwrites or deletes it': async ({ admin, client, root: path }) => {
+    const registration = await client.open('register', { path, data: 'first' });
+    const stored = async (): Promise<string[]> =>
+      Promise.all((await ephemeralsIn(admin, path)).map(async (each) => (await admin.getData(each)).text));
+    await registration.ask('update', { data: 'second' });
+    expect(await stored()).toEqual(['second']);
+    const [znode = ''] = await ephemeralsIn(admin, path);
+    await admin.setData(znode, 'overwritten');
+    await eventually(stored, ['second']);
+    await admin.delete(znode);
+    await eventually(stored, ['second']);
+    await registration.ask('release');
+    await eventually(stored, [], AT_ONCE_MS);
   },
 
   'discovery follows registrations, and a deleted registration is restored': async ({ admin, client, connect, root }) => {

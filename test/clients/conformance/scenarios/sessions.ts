@@ -22,6 +22,19 @@ export const sessionScenarios: Scenarios = {
     await client.call('close', {});
   },
 
+  'a lock has the session timeout, which the cluster limits without an error': async ({ admin, clusters, connect, root }) => {
+    for (const [sessionTimeoutMs, timeoutMs] of [
+      [7_000, 7_000],
+      [600_000, 40_000],
+    ] as const) {
+      const path = `${root}/${sessionTimeoutMs}`;
+      await (await connect({ sessionTimeoutMs })).open('lock', { path });
+      await admin.sync();
+      const owners = () => listSessions(clusters.main.endpoint(1), { owningBelow: path }, { auth: superuser.auth });
+      await eventually(owners, [expect.objectContaining({ timeoutMs })]);
+    }
+  },
+
   'reports a session that an operator has closed': async ({ clusters, connect, root }) => {
     const client = await connect({ sessionTimeoutMs: 4_000 });
     const { path } = await client.call('create', { path: `${root}/a`, data: '', kind: 'ephemeral' });
@@ -42,9 +55,14 @@ export const sessionScenarios: Scenarios = {
   },
 
   'after a freeze that outlasts its sessions, a client continues, and blames the stall for its lost lock': async (context) => {
-    const { admin, clusters, startDriver, root } = context;
+    const { admin, clusters, has, startDriver, root } = context;
     const [driver, endpoint] = [startDriver(), clusters.main.endpoint(1)];
-    const timeouts = { sessionTimeoutMs: SHORT_SESSION_MS, retryTimeoutMs: SHORT_SESSION_MS, connectTimeoutMs: EVENTUALLY_MS };
+    // The session of a stream may last for the retry timeout.
+    const timeouts = {
+      sessionTimeoutMs: SHORT_SESSION_MS,
+      connectTimeoutMs: EVENTUALLY_MS,
+      ...(has('sessionStream') && { retryTimeoutMs: SHORT_SESSION_MS }),
+    };
     const options = { endpoints: [endpoint], clientName: root, ...timeouts };
     const [holder, client] = [await driver.connect(options), await driver.connect(options)];
     const [path, guarded, unguarded] = [`${root}/config`, `${root}/guarded`, `${root}/unguarded`];

@@ -1,4 +1,4 @@
-import type { GroveClient } from '@grove/typescript';
+import { changePolicy, type GroveClient } from '@grove/typescript';
 import { ClientError, fromBase64, type Handle } from '../driver';
 import { eventually, upTo, type Scenarios } from '../scenario';
 import { HISTORY_BYTES } from '../test-clusters';
@@ -95,6 +95,17 @@ export const watchScenarios: Scenarios = {
     await admin.create(path, 'again');
     await eventually(() => contentsOf(cache, path), { '.': 'again' });
     await cache.ask('stop');
+  },
+
+  'a watch reports a lost permission as NOAUTH, and then resumes where it stopped': async ({ admin, connect, root: path }) => {
+    const watch = await (await connect()).open('watch', { path, resume: true });
+    await changePolicy(admin, (policy) => ({ ...policy, rules: [...policy.rules, { path, who: 'world:anyone', deny: ['read'] }] }));
+    await admin.setData(path, 'while denied');
+    expect((await watch.awaitEvents('failed'))[0]).toMatchObject({ error: { name: 'NOAUTH' } });
+    expect(watch.received('change')).toEqual([]);
+    await changePolicy(admin, (policy) => ({ ...policy, rules: policy.rules.filter((rule) => rule.path !== path) }));
+    await admin.setData(path, 'later');
+    expect(await changesOf(watch, 2, path)).toEqual(['changed . while denied', 'changed . later']);
   },
 
   'a watch without an error handler does not end silently': async ({ admin, network, startDriver, together, root, sharedRoot }) => {

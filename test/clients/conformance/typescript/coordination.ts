@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Hold, Leader } from '@grove/typescript/recipes';
 import { bytes, send, type Handlers } from './messages';
 import { handles } from './recipes';
@@ -37,12 +37,14 @@ function stayInside(id: number, closing: AbortSignal, run: (enter: (result: obje
 }
 
 export const coordinationHandlers: Handlers<Operation> = {
-  lead: ({ path, data }, { id, grove }) => {
+  lead: ({ path, data, lingerMs = 0 }, { id, grove }) => {
     const stopping = new AbortController();
     const lead = async ({ token, signal }: Hold): Promise<void> => {
       send({ handle: id, event: 'leading', token });
       if (!signal.aborted) await once(signal, 'abort');
       if (!stopping.signal.aborted) send({ handle: id, event: 'lost' });
+      await setTimeout(lingerMs);
+      send({ handle: id, event: 'ended' });
     };
     const finished = grove.elect(path, lead, { data: bytes(data), signal: stopping.signal }).catch(() => undefined);
     const stop = (): Promise<void> => {

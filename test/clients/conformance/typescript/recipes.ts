@@ -50,7 +50,12 @@ function withLock(
   if (kind === 'read') return grove.readLock(path, work, options);
   if (kind === 'write') return grove.writeLock(path, work, options);
   if (kind === 'semaphore') return grove.semaphore(path, permits, work, options);
-  if (kind === 'leader') return grove.elect(path, work, { ...options, data: bytes(data) });
+  if (kind === 'leader') {
+    // `elect` would campaign again after a loss.
+    const loss = new AbortController();
+    const oneTerm = (hold: Hold): Promise<void> => work(hold).finally(() => hold.signal.aborted && loss.abort(hold.signal.reason));
+    return grove.elect(path, oneTerm, { ...options, data: bytes(data), signal: AbortSignal.any([signal, loss.signal]) });
+  }
   return grove.lock(path, work, options);
 }
 
@@ -144,7 +149,7 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
   leader: async ({ path }, { grove, signal }) => ({ leader: await grove.leader(path, { signal }) }),
   register: async ({ path, data }, { id, grove, signal }) => {
     const registration = await grove.register(path, bytes(data), { signal });
-    handles.set(id, { release: () => registration.remove() });
+    handles.set(id, { update: (next: { data: string }) => registration.update(bytes(next.data)), release: () => registration.remove() });
     return {};
   },
 };

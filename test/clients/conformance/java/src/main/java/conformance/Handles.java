@@ -26,7 +26,7 @@ final class Handles {
                 Optional.of(follow(znodes.watch(path, request.flag("recursive"), request.text("cursor")), request));
             case "cache" -> Optional.of(znodes.cache(path, (changed, node) -> reportChange(request, changed, node)));
             case "discover" -> Optional.of(client.discover(path));
-            case "lead" -> Optional.of(client.elect(path, request.data(), leadership -> lead(id, leadership)));
+            case "lead" -> Optional.of(client.elect(path, request.data(), leadership -> lead(request, leadership)));
             case "observeLeader" ->
                 Optional.of(client.observeLeader(
                         path, leader -> Output.write("handle", id, "event", "leader", "leader", describe(leader))));
@@ -58,6 +58,10 @@ final class Handles {
         AutoCloseable handle = OPEN.get(request.number("handle"));
         return switch (request.text("op")) {
             case "held" -> object("held", ((Lock) handle).isHeld(), "token", ((Lock) handle).token());
+            case "update" -> {
+                ((Registration) handle).update(request.data());
+                yield object();
+            }
             case "reject" -> {
                 ((HeldItem) handle).end(false);
                 yield object();
@@ -124,15 +128,18 @@ final class Handles {
     }
 
     private static Optional<Lock> lock(GroveClient client, Request request) throws InterruptedException {
-        if (request.text("kind").equals("leader")) {
-            return Optional.of(client.campaign(request.path(), request.data()));
-        }
         LockKind kind = switch (request.text("kind")) {
             case "read" -> LockKind.READ;
             case "write" -> LockKind.WRITE;
             case "semaphore" -> LockKind.semaphore(request.number("permits"));
             default -> LockKind.EXCLUSIVE;
         };
+        if (request.has("naming")) {
+            kind = kind.withKazooNaming();
+        }
+        if (request.text("kind").equals("leader")) {
+            return Optional.of(client.campaign(request.path(), kind, request.data()));
+        }
         var wait = request.duration("waitMs").or(() -> request.duration("timeoutMs"));
         return wait.isPresent()
                 ? client.tryLock(request.path(), kind, wait.get())
@@ -151,7 +158,8 @@ final class Handles {
         }
     }
 
-    private static void lead(int id, Lock leadership) throws InterruptedException {
+    private static void lead(Request request, Lock leadership) throws InterruptedException {
+        int id = request.id();
         Output.write("handle", id, "event", "leading", "token", leadership.token());
         try {
             Thread.sleep(Long.MAX_VALUE);
@@ -159,6 +167,8 @@ final class Handles {
             if (!leadership.isHeld()) {
                 Output.write("handle", id, "event", "lost");
             }
+            Thread.sleep(request.duration("lingerMs").orElse(Duration.ZERO));
+            Output.write("handle", id, "event", "ended");
         }
     }
 

@@ -114,6 +114,7 @@ public final class Main {
         request.optionalText("user").ifPresent(user -> builder.password(user, request.text("password")));
         request.optionalText("token").ifPresent(builder::token);
         request.duration("sessionTimeoutMs").ifPresent(builder::sessionTimeout);
+        request.duration("retryTimeoutMs").ifPresent(builder::retryTimeout);
         request.duration("connectTimeoutMs").ifPresent(builder::connectTimeout);
         if (request.has("tls")) {
             Request tls = request.object("tls");
