@@ -6111,7 +6111,8 @@ type SessionRequest struct {
 	AcknowledgedSequence int64 `protobuf:"varint,4,opt,name=acknowledged_sequence,json=acknowledgedSequence,proto3" json:"acknowledged_sequence,omitempty"`
 	// An optional ping, to which the server responds with a Pong.
 	Ping *Ping `protobuf:"bytes,5,opt,name=ping,proto3" json:"ping,omitempty"`
-	// If true, every later event of a persistent watch on this stream has a cursor.
+	// If true, every later event of a persistent watch on this stream has a cursor. A frame that may lack further events of
+	// its last zxid then ends with a Bookmark for the previous zxid.
 	EventCursors  bool `protobuf:"varint,6,opt,name=event_cursors,json=eventCursors,proto3" json:"event_cursors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

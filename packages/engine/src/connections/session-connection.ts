@@ -1,5 +1,14 @@
 import { zxidOfPreviousPage, type Outcome, type ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, visitSessionRequest, type RequestView, type SessionRequestVisitor } from '@grove/wire';
+import {
+  END_OF_ZXID,
+  EntryKind,
+  ErrorCode,
+  OperationField,
+  encodeCursor,
+  visitSessionRequest,
+  type RequestView,
+  type SessionRequestVisitor,
+} from '@grove/wire';
 import { isWrite, throttled, type Refusal } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
@@ -93,6 +102,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Position (zxid and ordinal) of the last event that was sent. */
   private eventZxid = 0;
   private eventOrdinal = 0;
+  /** True if the buffered frame may lack further events of `eventZxid`, and its cursors cannot show that because every event has one. */
+  private isZxidOpen = false;
   /**
    * True during `sink.send`, which may be called while a request frame is only partly processed. Frames that arrive during that call are
    * queued, so that they do not overtake the remaining requests of the current frame.
@@ -582,6 +593,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const bytesBefore = this.builder.byteLength;
     const isLast = bytesBefore + event.valueBytes + 3 * event.path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
     event.appendTo(this.builder, inParts || isLast || this.hasEventCursors);
+    this.isZxidOpen = this.hasEventCursors && (inParts || isLast);
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
     this.context.frames.markEvent(this, this.builder.byteLength - bytesBefore);
@@ -591,6 +603,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void {
     if (!this.isServed) return;
     this.builder.bookmark(zxid, cursor, accessChanged);
+    if (zxid >= this.eventZxid) this.isZxidOpen = false;
     this.context.frames.markEvent(this, cursor.length);
   }
 
@@ -631,6 +644,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.discardOutput();
       return;
     }
+    if (this.isZxidOpen) this.builder.bookmark(this.eventZxid - 1, encodeCursor(this.eventZxid - 1, END_OF_ZXID), false);
+    this.isZxidOpen = false;
     this.isSending = true;
     this.hasSentSinceKeepalive = true;
     this.sendFrame();
