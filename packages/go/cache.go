@@ -31,7 +31,7 @@ type Change struct {
 // is readable again or deleted.
 //
 // A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
-// reloading.
+// reloading. The changes of a multi appear at once, so use [Cache.Nodes] or [Cache.Children] to read several znodes from one state.
 //
 // The returned data is shared and must not be modified. The fields of a Stat that describe children or the ACL are not
 // kept up to date.
@@ -40,8 +40,9 @@ type Cache struct {
 	// childrenOnly omits the descendants of the root's children.
 	childrenOnly bool
 	onChange     func(Change)
-	// subscription requires client.mu.
+	// subscription and incoming require client.mu. incoming holds the events of a write until all of them have arrived.
 	subscription *session.Subscription
+	incoming     []*pb.WatchEvent
 	// stale is signaled if the cache must be loaded again, and reportable if changes is not empty.
 	stale, reportable chan struct{}
 
@@ -53,6 +54,8 @@ type Cache struct {
 	oldestFirst atomic.Pointer[[]Node]
 	// backlog holds the events since the start of the load in progress. It is nil between loads.
 	backlog []*pb.WatchEvent
+	// isFrozen is true from an event that lacks its data until the next load, because nodes would mix two states.
+	isFrozen bool
 	// interruption is why the subscription has ended, or nil.
 	interruption error
 	changes      []Change
@@ -71,7 +74,23 @@ func (c *Client) Cache(ctx context.Context, path string, opts ...CacheOption) (*
 	return cache, nil
 }
 
-// Get returns the znode with an absolute path, and whether it is in the cache.
+// Lookup returns the znode with an absolute path. It fails with [ErrNoNode] if the znode is not in the cache, with
+// [ErrBadArguments] if the path is outside the subtree, and with [ErrClosed] after the cache or its client was closed.
+func (c *Cache) Lookup(path string) (Node, error) {
+	if err := context.Cause(c.ctx); codeOf(err) == ErrClosed {
+		return Node{}, atPath(err, path)
+	}
+	if node, ok := c.Get(path); ok {
+		return node, nil
+	}
+	if path != c.path && !strings.HasPrefix(path, childPrefix(c.path)) {
+		return Node{}, newError(ErrBadArguments, path, "the path is outside the cached subtree %s", c.path)
+	}
+	return Node{}, newError(ErrNoNode, path, "the znode is not in the cache")
+}
+
+// Get is [Cache.Lookup] without its checks. It reports false for a path outside the subtree, and returns the last state of a
+// closed cache.
 func (c *Cache) Get(path string) (Node, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -250,11 +269,12 @@ func (c *Cache) subscribe() {
 	}
 	c.subscription = &session.Subscription{
 		Request: &pb.AddWatchRequest{Path: c.path, Mode: pb.WatchMode_WATCH_MODE_PERSISTENT_RECURSIVE, WithData: true},
-		OnStart: func(session.Position) {}, OnEvent: c.onEvent, OnAccessChange: func() { signal(c.stale) },
+		OnStart: func(session.Position) {}, OnAccessChange: func() { signal(c.stale) },
+		OnEvent: func(event *pb.WatchEvent) { c.incoming = append(c.incoming, event) }, OnComplete: c.publish,
 		OnEnd: func(err error) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.subscription, c.interruption = nil, decodeError(err, "", c.path)
+			c.subscription, c.incoming, c.interruption = nil, nil, decodeError(err, "", c.path)
 			signal(c.stale)
 		},
 	}
@@ -267,20 +287,42 @@ func (c *Cache) unsubscribe() {
 	}
 }
 
-func (c *Cache) onEvent(event *pb.WatchEvent) {
+// publish applies the incoming events up to a zxid in one step. It returns true if none remain, and requires client.mu.
+func (c *Cache) publish(zxid int64) bool {
+	count := len(c.incoming)
+	for count > 0 && c.incoming[count-1].Zxid > zxid {
+		count--
+	}
+	events := c.incoming[:count]
+	c.incoming = c.incoming[count:]
+	defer clear(events)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.backlog != nil {
-		c.backlog = append(c.backlog, event)
+		c.backlog = append(c.backlog, events...)
 	}
-	if c.nodes == nil {
-		return
+	if slices.ContainsFunc(events, lacksData) {
+		c.isFrozen = true
+		signal(c.stale)
 	}
-	if change, isChanged := c.apply(c.nodes, event); isChanged {
-		c.record(change)
+	hasChanges := false
+	for _, event := range events {
+		if c.nodes == nil || c.isFrozen {
+			break
+		}
+		if change, isChanged := c.apply(c.nodes, event); isChanged {
+			c.record(change)
+			hasChanges = true
+		}
+	}
+	if hasChanges {
 		c.notify()
 	}
+	return len(c.incoming) == 0
 }
+
+// lacksData reports whether the replica no longer had the data of an event.
+func lacksData(event *pb.WatchEvent) bool { return event.Stat == nil && !isDeletion(event) }
 
 // apply updates nodes.
 func (c *Cache) apply(nodes map[string]Node, event *pb.WatchEvent) (change Change, isChanged bool) {
@@ -295,8 +337,7 @@ func (c *Cache) apply(nodes map[string]Node, event *pb.WatchEvent) (change Chang
 	case !exists && event.Path != c.path && nodes[session.ParentOf(event.Path)].Path == "":
 		// The parent is unreadable or already deleted. Only a listing shows whether the znode is visible anyway.
 		c.scheduleAudit()
-	case event.Stat == nil:
-		// The data is no longer available.
+	case lacksData(event):
 		signal(c.stale)
 	default:
 		nodes[event.Path] = decodeNode(event.Path, event.Data, event.Stat)
@@ -319,7 +360,7 @@ func (c *Cache) replace(nodes map[string]Node) (isChanged bool) {
 			isChanged = true
 		}
 	}
-	c.nodes = nodes
+	c.nodes, c.isFrozen = nodes, false
 	return isChanged
 }
 

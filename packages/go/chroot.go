@@ -130,6 +130,14 @@ func (root chroot) decodeError(err error, endpoint, path string) *Error {
 	if failure.Path = root.relative(failure.Path); failure.Path == "" {
 		failure.Path = path
 	}
+	return root.explain(failure)
+}
+
+// explain adds the chroot to the message of an ErrNoNode.
+func (root chroot) explain(failure *Error) *Error {
+	if failure.Code == ErrNoNode && root != "" {
+		failure.Message = strings.TrimSpace(failure.Message + " (paths are relative to the chroot " + string(root) + ", which must exist)")
+	}
 	return failure
 }
 

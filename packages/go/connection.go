@@ -26,6 +26,8 @@ type connection struct {
 	tree     pb.CoordinationServiceClient
 	// info is the replica's description at the time of the dial.
 	info *pb.GetServerInfoResponse
+	// certificate is the client certificate, or nil.
+	certificate []byte
 	// users counts the calls in progress, plus one while this is the pool's current connection.
 	users atomic.Int32
 	// probing is true while pool.probe checks the replica.
@@ -58,7 +60,7 @@ func newConnection(endpoint string, tlsConfig *tls.Config, names *resolver) (*co
 	if tlsConfig != nil {
 		transport = credentials.NewTLS(tlsConfig)
 	}
-	conn := &connection{endpoint: endpoint}
+	conn := &connection{endpoint: endpoint, certificate: certificateOf(tlsConfig)}
 	channel, err := grpc.NewClient("passthrough:///"+url.PathEscape(endpoint),
 		grpc.WithTransportCredentials(transport),
 		grpc.WithNoProxy(),

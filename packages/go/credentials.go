@@ -21,7 +21,8 @@ type login struct {
 
 // hasRenewableCredentials reports whether the client can get other credentials without the application's help.
 func (c *Client) hasRenewableCredentials() bool {
-	return c.config.TokenFunc != nil || c.config.PasswordFunc != nil || c.config.authFile != nil
+	files := c.config.TLSFiles
+	return (files != nil && files.Cert != "") || c.config.TokenFunc != nil || c.config.PasswordFunc != nil || c.config.authFile != nil
 }
 
 // fetch calls a source of credentials, for no longer than a request is retried or the client is open.

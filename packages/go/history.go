@@ -136,7 +136,7 @@ func (h History) read(ctx context.Context, path string, at Moment, depth int32) 
 		})
 	})
 	if err == nil && len(nodes) == 0 {
-		err = newError(ErrNoNode, path, "")
+		err = h.client.root.explain(newError(ErrNoNode, path, ""))
 	}
 	if err != nil {
 		return nil, err

@@ -136,7 +136,7 @@ func (c *Client) MultiRead(ctx context.Context, ops []Op, opts ...ReadOption) ([
 	results := make([]Result, len(ops))
 	for i, part := range answer.GetMultiRead().GetResults() {
 		if results[i] = decodeRead(ops[i].path, part); part.Code != 0 {
-			results[i].Err = &Error{Code: Code(part.Code), Path: ops[i].path, Zxid: answer.Zxid, Part: i}
+			results[i].Err = c.root.explain(&Error{Code: Code(part.Code), Path: ops[i].path, Zxid: answer.Zxid, Part: i})
 		}
 	}
 	return results, nil

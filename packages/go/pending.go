@@ -279,13 +279,10 @@ func (e *exchange) refusal(answer *pb.Answer) *Error {
 		// The replica's message names a field of the protocol.
 		failure.Message = explanations[code]
 	}
-	if code == ErrNoNode && e.client.root != "" {
-		failure.Message += " (paths are relative to the chroot " + string(e.client.root) + ", which must exist)"
-	}
 	if failure.Part >= 0 && failure.Part < len(e.parts) {
 		failure.Path = e.parts[failure.Part].path
 	}
-	return failure
+	return e.client.root.explain(failure)
 }
 
 // read sends a request and waits for its answer.

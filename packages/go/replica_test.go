@@ -192,6 +192,28 @@ func TestCacheAppliesEveryPartOfAMulti(t *testing.T) {
 	expect(t, cache.Wait(ctx, func() bool { return false }), grove.ErrClosed)
 }
 
+// The replica sends the events of these multis in several frames: for the size of a frame, and for the work of one tick.
+func TestCacheShowsAMultiThatSpansFramesAtOnce(t *testing.T) {
+	ctx, writer, root := setUpAlone(t)
+	for parts, size := range map[int]int{8: 200_000, 4500: 1} {
+		path, ops := must(writer.Create(ctx, fmt.Sprint(root, "/", parts), nil)).Path, make([]grove.Op, parts)
+		for i := range ops {
+			ops[i] = grove.OpCreate(fmt.Sprint(path, "/", i), make([]byte, size))
+		}
+		cache := must(replica.Connect(t).Cache(ctx, path))
+		write := writer.Pipeline().Multi(ctx, ops...)
+		expect(t, cache.Wait(ctx, func() bool {
+			count := len(cache.Children(path))
+			if count != 0 && count != parts {
+				t.Fatalf("the cache shows %d of %d parts", count, parts)
+			}
+			return count == parts
+		}), nil)
+		must(write.Wait())
+		cache.Close()
+	}
+}
+
 func TestCacheOmitsTheDescendantsOfAnUnreadableNode(t *testing.T) {
 	ctx, client, root := setUp(t)
 	must(client.Create(ctx, root+"/hidden", nil, grove.WithACL(grove.ACL{Scheme: "world", ID: "anyone", Permissions: grove.PermCreate})))

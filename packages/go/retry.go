@@ -181,6 +181,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		if hasEnded(ctx) && failure.Code != ErrThrottled {
 			return contextError(ctx, r.call.path), false
 		}
+	case failure.Code == ErrAuthFailed && r.pool.retireIfRenewed(conn):
 	case r.call.session != nil && failure.Code == ErrAuthFailed:
 		r.renewals++
 		return failure, r.renewals <= maxRenewals && c.hasOtherToken(ctx, login)

@@ -50,6 +50,9 @@ type sessionStream struct {
 	// validUntil and lastError are those of core, for readers that cannot take client.mu.
 	validUntil atomic.Pointer[time.Time]
 	lastError  atomic.Pointer[error]
+	// seenValid is when refresh last found the session valid, in Unix nanoseconds of package clock. unnoticed is the time from
+	// then until it found the session invalid, or 0.
+	seenValid, unnoticed atomic.Int64
 	// overdueRemovals counts the removals in progress whose callers have stopped waiting.
 	overdueRemovals atomic.Int32
 
@@ -147,6 +150,14 @@ func (s *sessionStream) disconnect(failure *Error, isFinal bool) bool {
 	isLoggedOut := false
 	s.client.locked(func() {
 		now := clock.Now()
+		if failure.Code == ErrSessionExpired {
+			if !s.core.IsStarted() {
+				failure = newError(ErrSessionExpired, "", "the session was closed or has expired")
+			}
+			if stall := s.stall(); stall != nil {
+				failure = atPath(failure, "").causedBy(stall)
+			}
+		}
 		switch s.core.Disconnect(failure, now); {
 		case s.ctx.Err() != nil:
 		case failure.Code == ErrSessionExpired && s.core.ID != 0:
@@ -267,7 +278,9 @@ func (s *sessionStream) connect(failures int) (failure *Error, isFinal bool) {
 			c.pool.retire(conn)
 		}
 	case ErrSessionExpired:
-	case ErrAuthFailed, ErrBadArguments, ErrMarshalling, ErrUnimplemented, ErrDataTooLarge, ErrNoAuth:
+	case ErrAuthFailed:
+		return failure, !c.pool.retireIfRenewed(conn)
+	case ErrBadArguments, ErrMarshalling, ErrUnimplemented, ErrDataTooLarge, ErrNoAuth:
 		return failure, true
 	default:
 		c.pool.retire(conn)
@@ -377,7 +390,9 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 		}
 		c.locked(func() {
 			now := clock.Now()
-			err = s.core.Receive(frame, now)
+			if err = s.core.Receive(frame, now); err == session.ErrClosing {
+				s.loseLocks(err)
+			}
 			if s.refresh(now); s.core.IsReady() {
 				if conn.hasServed.Store(true); !isClosed(s.ready) {
 					close(s.ready)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,6 +28,9 @@ func TestLocksAndSessionsAreInvalidAfterASuspension(t *testing.T) {
 	clock.Skip(time.Minute)
 	if expect(t, checked.Err(), grove.ErrLockLost); session.Valid() {
 		t.Fatal("the session is still valid")
+	}
+	if !strings.Contains(checked.Err().Error(), "stalled for 6") {
+		t.Fatal(checked.Err())
 	}
 	select {
 	case <-done:

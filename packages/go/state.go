@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,9 @@ import (
 
 	"grovekeeper.example/grove/internal/clock"
 )
+
+// minStall is the delay of a session's timer from which a loss is attributed to the process instead of the cluster.
+const minStall = time.Second
 
 // State is the state of a client's session.
 type State string
@@ -105,8 +109,15 @@ func (s *sessionStream) refresh(now time.Time) {
 	if s.core.IsReady() {
 		s.setback = ""
 	}
+	isValid := s.core.IsValid(now)
+	if isValid {
+		s.seenValid.Store(now.UnixNano())
+		s.unnoticed.Store(0)
+	} else {
+		s.unnoticed.CompareAndSwap(0, now.UnixNano()-s.seenValid.Load())
+	}
 	state := StateConnecting
-	switch isValid := s.core.IsValid(now); {
+	switch {
 	case s.ctx.Err() != nil || c.ctx.Err() != nil:
 		state = StateClosed
 	case s.setback != StateAuthFailed && (!isValid || s.setback == StateExpired) && s.core.IsReadOnly():
@@ -141,11 +152,24 @@ func (s *sessionStream) refresh(now time.Time) {
 
 // suspension returns why the locks of a suspended session are lost. It does not require client.mu.
 func (s *sessionStream) suspension() error {
+	if stall := s.stall(); stall != nil {
+		return stall
+	}
 	if err := *s.lastError.Load(); err != nil {
 		// The error is not wrapped, because its code describes a connection, not the lock.
 		return fmt.Errorf("the session was not confirmed in time (last error: %s)", err.Error())
 	}
-	return errors.New("the session was not confirmed in time, for example because the process was paused")
+	return errors.New("the session was not confirmed in time")
+}
+
+// stall returns an error if the process was not running when the session became invalid. It does not require client.mu.
+func (s *sessionStream) stall() error {
+	seenValid := s.seenValid.Load()
+	gap := time.Duration(cmp.Or(s.unnoticed.Load(), clock.Now().UnixNano()-seenValid))
+	if seenValid == 0 || gap < minStall {
+		return nil
+	}
+	return fmt.Errorf("this process stalled for %.1f s, and could not renew its session; avoid the pause, or raise SessionTimeout", gap.Seconds())
 }
 
 // loseLocks requires client.mu.

@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"os"
@@ -11,8 +12,9 @@ import (
 // lineBreakPattern matches any line break with the indentation around it, which the PEM decoder rejects.
 var lineBreakPattern = regexp.MustCompile(`[ \t]*(?:\r\n?|\n)[ \t]*`)
 
-// TLSFiles names PEM files, which the client reads again for each new connection. While they are unreadable or do not
-// match, as during a renewal, their last valid content stays in use. Every field is optional.
+// TLSFiles names PEM files, which the client reads again for each new connection, and after its credentials were rejected.
+// While they are unreadable or do not match, as during a renewal, their last valid content stays in use. Every field
+// is optional.
 type TLSFiles struct {
 	// CA is the bundle for verifying replicas. Default: the system's CAs.
 	CA string
@@ -43,7 +45,7 @@ func (f TLSFiles) load(caName, certName, keyName string) (*tls.Config, error) {
 	if f.Cert != "" || f.Key != "" {
 		pair, err := tls.X509KeyPair(pem[certName], pem[keyName])
 		if err != nil {
-			return nil, newError(ErrBadArguments, "", "%s and %s must be a matching pair", certName, keyName).causedBy(err)
+			return nil, newError(ErrBadArguments, "", "%s and %s must be a matching pair, with an unencrypted RSA, ECDSA (NIST curves) or Ed25519 key", certName, keyName).causedBy(err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
@@ -64,6 +66,22 @@ func (d *dialer) currentTLS() *tls.Config {
 		}
 	}
 	return d.tls.Load()
+}
+
+func certificateOf(config *tls.Config) []byte {
+	if config == nil || len(config.Certificates) == 0 {
+		return nil
+	}
+	return bytes.Join(config.Certificates[0].Certificate, nil)
+}
+
+// retireIfRenewed retires a rejected connection, and returns true, if the files now have another client certificate.
+func (p *pool) retireIfRenewed(conn *connection) bool {
+	isRenewed := !bytes.Equal(conn.certificate, certificateOf(p.currentTLS()))
+	if isRenewed {
+		p.retire(conn)
+	}
+	return isRenewed
 }
 
 // isPipe reports whether a file can be read only once.

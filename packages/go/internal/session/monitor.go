@@ -160,12 +160,18 @@ func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) err
 		return lost("the replica has no leader")
 	case len(m.pings) > 0 && min(silence, now.Sub(m.pings[0])) >= limit:
 		return lost("the replica did not respond in time")
-	case !m.isPingDue && m.needsPing(l, isWaitedOn, now):
-		// The ping counts from now, because flow control can keep it from being sent.
+	case m.needsPing(l, isWaitedOn, now):
+		m.schedulePing(now)
+	}
+	return nil
+}
+
+// schedulePing counts the ping from now, because flow control can keep it from being sent.
+func (m *monitor) schedulePing(now time.Time) {
+	if !m.isPingDue {
 		m.pingID++
 		m.pings, m.isPingDue, m.lastPing, m.wasUsed = append(m.pings, now), true, now, false
 	}
-	return nil
 }
 
 func (m *monitor) needsPing(l *link, isWaitedOn bool, now time.Time) bool {

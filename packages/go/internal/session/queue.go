@@ -14,6 +14,9 @@ import (
 // ErrAbandoned completes a request whose deadline has passed or whose context has ended.
 var ErrAbandoned = errors.New("the request was given up")
 
+// ErrClosing ends the connections of a session that an operator has closed, until it has expired.
+var ErrClosing = &Failure{pb.ErrorCode_ERROR_CODE_CONNECTIONLOSS, "the session was closed by an operator, and ends within its timeout"}
+
 // Failure is an error that a replica has reported, or that the session has detected.
 type Failure struct {
 	Code    pb.ErrorCode

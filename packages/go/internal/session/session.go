@@ -256,6 +256,7 @@ func (s *Session) Confirm(id int64, sent time.Time, age time.Duration, now time.
 // Receive handles a frame.
 func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) {
 	s.monitor.lastFrame, s.monitor.lastProgress = now, now
+	var eventZxid int64
 	for _, item := range frame.Items {
 		switch item := item.Item.(type) {
 		case *pb.Item_Started:
@@ -263,7 +264,8 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 		case *pb.Item_Answer:
 			err = s.answer(item.Answer)
 		case *pb.Item_Event:
-			s.observe(item.Event.Zxid)
+			eventZxid = item.Event.Zxid
+			s.observe(eventZxid)
 			s.Watches.dispatch(item.Event)
 		case *pb.Item_Pong:
 			s.observe(item.Pong.Zxid)
@@ -275,13 +277,23 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 			}
 			s.Watches.advance(item.Bookmark.Zxid)
 		case *pb.Item_Ended:
-			err = &Failure{item.Ended.Code, item.Ended.Message}
+			if err = (&Failure{item.Ended.Code, item.Ended.Message}); item.Ended.Cause == "SESSION_CLOSING" {
+				err = ErrClosing
+			}
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if len(s.link.control)+len(s.resend)+len(s.lane.waiting) > 0 {
+	if eventZxid != 0 && s.isRestored {
+		// A frame that may lack further events of its last zxid ends with an earlier bookmark. A pong shows if none follow.
+		if bookmark := frame.Items[len(frame.Items)-1].GetBookmark(); bookmark == nil || bookmark.Zxid >= eventZxid {
+			s.Watches.complete(eventZxid)
+		} else if len(s.incomplete) > 0 {
+			s.monitor.schedulePing(now)
+		}
+	}
+	if len(s.link.control)+len(s.resend)+len(s.lane.waiting) > 0 || s.monitor.isPingDue {
 		s.wake()
 	}
 	return nil

@@ -19,6 +19,9 @@ type Subscription struct {
 	// OnStart is called once. Every event after the position follows, once and in order.
 	OnStart func(Position)
 	OnEvent func(*pb.WatchEvent)
+	// OnComplete is optional. It is called after OnEvent, once all events up to a zxid have arrived. It returns false if it
+	// has received a later event too.
+	OnComplete func(zxid int64) bool
 	// OnAccessChange is called if permissions may have changed. Events for unreadable znodes are omitted.
 	OnAccessChange func()
 	// OnEnd is called if the watch is refused or cannot continue. It is not called after Unsubscribe.
@@ -47,6 +50,8 @@ type Watches struct {
 	subscriptions map[watchKey][]*Subscription
 	bytes         int
 	position      Position
+	// incomplete holds the subscriptions that await a call of OnComplete.
+	incomplete map[*Subscription]struct{}
 	// isRestored is false until this connection has replayed the missed events.
 	isRestored bool
 	// isAccessChangeDue is set while the subscriptions have not been told of a change that preceded the restore.
@@ -68,7 +73,7 @@ func (w *Watches) Subscribe(sub *Subscription) {
 		return
 	}
 	if w.subscriptions == nil {
-		w.subscriptions = map[watchKey][]*Subscription{}
+		w.subscriptions, w.incomplete = map[watchKey][]*Subscription{}, map[*Subscription]struct{}{}
 	}
 	sub.isActive = true
 	w.bytes += sub.bytes()
@@ -104,6 +109,7 @@ func (w *Watches) Unsubscribe(sub *Subscription) {
 		return
 	}
 	sub.isActive = false
+	delete(w.incomplete, sub)
 	w.bytes -= sub.bytes()
 	if sub.adding != nil {
 		sub.adding.Finish(nil, ErrAbandoned)
@@ -195,6 +201,15 @@ func (w *Watches) restore() {
 func (w *Watches) advance(zxid int64) {
 	if w.isRestored {
 		w.position = w.position.Max(After(zxid))
+		w.complete(zxid)
+	}
+}
+
+func (w *Watches) complete(zxid int64) {
+	for sub := range w.incomplete {
+		if sub.OnComplete(zxid) {
+			delete(w.incomplete, sub)
+		}
 	}
 }
 
@@ -212,7 +227,9 @@ func (w *Watches) dispatch(event *pb.WatchEvent) {
 func (w *Watches) deliver(key watchKey, event *pb.WatchEvent) {
 	for _, sub := range w.subscriptions[key] {
 		if sub.isStarted && sub.isActive {
-			sub.OnEvent(event)
+			if sub.OnEvent(event); sub.OnComplete != nil {
+				w.incomplete[sub] = struct{}{}
+			}
 		}
 	}
 }

@@ -78,8 +78,10 @@ func inspect(handle any, path string) (object, error) {
 		return status, nil
 	}
 	status["data"] = nil
-	if node, exists := handle.(*grove.Cache).Get(path); exists {
+	if node, err := handle.(*grove.Cache).Lookup(path); err == nil {
 		status["data"] = encodeData(node.Data)
+	} else if !errors.Is(err, grove.ErrNoNode) {
+		return nil, err
 	}
 	return status, nil
 }
