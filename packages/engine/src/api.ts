@@ -221,7 +221,7 @@ export interface WatchCall {
   readonly sessionSecret?: Uint8Array;
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
-  /** The client to which the stream's memory is charged if `caller` has no identity, because several clients share the stream. */
+  /** The client to which the stream's memory is charged if `caller` is anonymous or the superuser, because several clients share it. */
   readonly opener?: Caller | undefined;
   /** True if the stream reports every znode, whatever its permissions. It must never be set from a request. */
   readonly isOwn?: boolean;

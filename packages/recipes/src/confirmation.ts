@@ -1,12 +1,7 @@
 import type { Caller } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
-import type { RecipeServicePorts, Result } from './ports';
+import type { RecipeServicePorts, Result, SessionKey } from './ports';
 import { within, type Task } from './task';
-
-export interface SessionKey {
-  readonly sessionId: number;
-  readonly sessionSecret: Uint8Array;
-}
 
 /** The leader's confirmation that a session is alive. */
 export interface Confirmation {

@@ -6,7 +6,7 @@ import type { RecipeServiceDeps } from './deps';
 import type { LockNodeRef } from './lock-node-cache';
 import type { CreatedLockNode, IdAlreadyUsed } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
-import { childOf, type QueueListener } from './path-queue';
+import { accessVersionOf, childOf, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
 import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
 import type { QueueSnapshot } from './queue-snapshot';
@@ -41,6 +41,8 @@ export class HoldCall {
   private isDone = false;
   private holds = false;
   private isExempt = false;
+  /** The caller's permissions were checked at this version or a later one. */
+  private readonly accessVersion: number;
 
   constructor(
     private readonly deps: RecipeServiceDeps,
@@ -49,6 +51,7 @@ export class HoldCall {
   ) {
     this.keys = deriveLockNodeKeys(request.path, request.id);
     this.arrivedMs = deps.ports.clock.nowMs();
+    this.accessVersion = accessVersionOf(deps.ports, deps.ports.engine.diagnosis.stat(request.path));
   }
 
   *run(): Task<HoldResponse> {
@@ -74,7 +77,7 @@ export class HoldCall {
     const { caller, credentials } = this.auth;
     if (session !== undefined) {
       const identities = yield* valueOf<readonly string[]>((done) => engine.authenticateInSession(session, caller, credentials, done));
-      this.auth = asAuthenticated(this.auth, identities);
+      this.auth = asAuthenticated({ ...this.auth, session }, identities);
     }
     const zxidBefore = engine.appliedZxid;
     const found = yield* this.find();
@@ -141,6 +144,7 @@ export class HoldCall {
         ? ports.engine.findSession(keys.secret, token) !== 0
         : ports.engine.ephemeralsOf(session.sessionId, path).some((each) => each.startsWith(prefix)));
     yield* calls.waitForZxid(token, path, auth, { isExempt: this.isExempt });
+    yield* this.checkAccess();
     const { order } = yield* this.readQueue(token);
     let name = order.find(keys.prefix);
     if (name === null && token === 0) {
@@ -196,19 +200,20 @@ export class HoldCall {
 
   /** Returns null once the lock is granted, and the caller's position after `waitMs`. Responding sooner would cost a response per release. */
   private *waitForLock({ token }: LockNodeRef, waitMs: number): Task<{ readonly ahead: number; readonly holder: Uint8Array } | null> {
-    const { request, keys, auth } = this;
-    let { queue, order } = yield* this.readQueue(token);
+    const { request, keys, auth, deps } = this;
+    let { order, queue } = yield* this.readQueue(token);
     if (request.token === 0 && order.hasForeignPermits) {
       // A permit may have been created between the first check and the lock node.
-      yield* checkForeignSemaphores(this.deps.calls, request.path, token, auth);
-      ({ queue, order } = yield* this.readQueue(token));
+      yield* checkForeignSemaphores(deps.calls, request.path, token, auth);
+      ({ order, queue } = yield* this.readQueue(token));
     }
     // Only the first call is refused. A node that another library creates later must not cost the caller its lock.
     const refusal = (): string | null => (request.token === 0 ? order.refusalOf(keys.prefix) : null);
-    const isWaiting = (): boolean => (order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null;
+    const isWaiting = (): boolean =>
+      (order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null && order.accessVersion <= this.accessVersion;
     let listener: QueueListener | undefined;
     try {
-      const remainingMs = this.arrivedMs + waitMs - this.deps.ports.clock.nowMs();
+      const remainingMs = this.arrivedMs + waitMs - deps.ports.clock.nowMs();
       const subscribe = (done: (failure: Failure | null) => void): void => {
         const onOrder = (next: QueueSnapshot): void => {
           // Ignore a snapshot that was read before this caller's lock node was created.
@@ -217,19 +222,31 @@ export class HoldCall {
         };
         queue.subscribe((listener = { onOrder, onFailure: done }), auth);
       };
-      const failure = isWaiting() ? yield* within(this.deps.ports.clock, remainingMs, subscribe) : null;
+      const failure = isWaiting() ? yield* within(deps.ports.clock, remainingMs, subscribe) : null;
       if (failure !== null) fail(failure);
-      const ahead = order.aheadOf(keys.prefix);
-      if (ahead === null) throw new Lost(NODE_GONE);
-      refuse(refusal());
-      return ahead === 0 ? null : { ahead, holder: yield* awaiting<Uint8Array>((done) => queue.holderData(order, done)) };
     } finally {
       if (listener !== undefined) queue.unsubscribe(listener);
     }
+    if (order.accessVersion > this.accessVersion) yield* this.checkAccess();
+    const ahead = order.aheadOf(keys.prefix);
+    if (ahead === null) throw new Lost(NODE_GONE);
+    refuse(refusal());
+    if (ahead === 0) return null;
+    const first = { type: 'getData', path: childOf(request.path, order.at(0)?.name ?? ''), watch: false } as const;
+    // The read omits the caller's session, which it would renew.
+    const { result } = yield* deps.calls.run(first, { ...auth, session: undefined }, 'any');
+    return { ahead, holder: result?.data ?? new Uint8Array(0) };
+  }
+
+  /** Requires READ on the path. The waiters of a path share one list, so that its cost does not depend on how many identities they have. */
+  private *checkAccess(): Task<void> {
+    yield* this.deps.calls.run({ type: 'exists', path: this.request.path, watch: false }, this.auth, [ErrorCode.NONODE], {
+      isExempt: true,
+    });
   }
 
   private readQueue(zxid: number): Task<QueueView> {
-    return valueOf((done) => this.deps.queues.read(this.request.path, zxid, this.auth, done));
+    return valueOf((done) => this.deps.queues.readUnchecked(this.request.path, zxid, done));
   }
 
   private *read(path: string, auth: CallerAuth): Task<ResultOf<'getData'>> {

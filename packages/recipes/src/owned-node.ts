@@ -1,8 +1,8 @@
 import { ErrorCode, type CreateRequest, type UnaryResponse } from '@grove/wire';
-import type { Confirmation, SessionKey } from './confirmation';
+import type { Confirmation } from './confirmation';
 import type { LockNodeKeys } from './lock-node-keys';
 import { CALLER_LEFT } from './lock-path';
-import type { CallerAuth, RecipeServicePorts } from './ports';
+import type { CallerAuth, RecipeServicePorts, SessionKey } from './ports';
 import { fail, valueOf, type Task } from './task';
 import type { CallDetails, TreeCalls } from './tree-calls';
 

@@ -11,12 +11,12 @@ import {
   type UnaryResponse,
   type UnaryKind,
 } from '@grove/wire';
-import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation, type SessionKey } from './confirmation';
+import { confirmSession, recentMs, renewSession, renewalOf, waitMsOf, type Confirmation } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
 import { createLockPath } from './lock-path';
 import { UNKNOWN_OUTCOME_CODES, createOwnedNode } from './owned-node';
-import { asAuthenticated, type CallerAuth, type Result } from './ports';
+import { asAuthenticated, type CallerAuth, type Result, type SessionKey } from './ports';
 import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 

@@ -62,7 +62,6 @@ export class PathQueue {
   /** True once the watch is established and reports every change. */
   private isWatching = false;
   private watchLingerTimer: TimerHandle | null = null;
-  private first: { readonly name: string; readonly data: Uint8Array } | null = null;
   private detailed: { readonly list: DetailedList; readonly order: QueueSnapshot | null; readonly atMs: number } | null = null;
 
   /** `idle` is called when the queue is no longer in use and can be discarded. */
@@ -103,20 +102,6 @@ export class PathQueue {
       this.watchLingerTimer = null;
       this.endWatch();
       this.releaseIfIdle();
-    });
-  }
-
-  /** Passes the data of the first lock node to `done`. The data is empty if there is no lock node or the node is unreadable. */
-  holderData(order: QueueSnapshot, done: (data: Uint8Array) => void): void {
-    const name = order.at(0)?.name;
-    if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
-      done(this.first?.data ?? NO_BYTES);
-      return;
-    }
-    this.calls.do({ type: 'getData', path: childOf(this.path, name), watch: false }, this.auth, ({ result }) => {
-      const data = result?.data ?? NO_BYTES;
-      this.first = { name, data };
-      done(data);
     });
   }
 
@@ -242,12 +227,14 @@ export class PathQueue {
     this.policyZxid = this.ports.engine.policyZxid;
     this.listedMs = this.ports.clock.nowMs();
     this.pathStat = this.ports.engine.diagnosis.stat(this.path);
+    const accessVersion = accessVersionOf(this.ports, this.pathStat);
     this.listAllPages(
       false,
       ({ children }) => children,
       (result) => {
         this.isListing = false;
-        if (result.ok) this.onListed(QueueSnapshot.of(result.value.children, result.value.zxid, result.value.exists), pendingReads);
+        if (result.ok)
+          this.onListed(QueueSnapshot.of(result.value.children, result.value.zxid, result.value.exists, accessVersion), pendingReads);
         else this.onListFailed(result, pendingReads);
         if (this.pendingReads.length > 0 || (this.isWatching && !this.isCurrent)) this.list(result.ok ? 0 : result.retryAfterMs);
         else this.releaseIfIdle();
@@ -258,7 +245,6 @@ export class PathQueue {
   private onListed(order: QueueSnapshot, pendingReads: readonly ReadCallback[]): void {
     const before = this.order;
     this.order = order;
-    this.first = null;
     const listeners = before?.isSame(order) === true ? [] : [...this.listeners];
     for (const done of pendingReads) done({ ok: true, value: order });
     for (const listener of listeners) listener.onOrder(order);
@@ -317,6 +303,11 @@ export class PathQueue {
   private releaseIfIdle(): void {
     if (this.watch === null && !this.isListing && this.pendingReads.length === 0 && this.listeners.size === 0) this.idle();
   }
+}
+
+/** Returns a number that grows whenever the permissions on a znode may have changed. */
+export function accessVersionOf({ engine }: RecipeServicePorts, stat: Stat | null): number {
+  return engine.policyZxid + (stat?.aversion ?? 0);
 }
 
 export function childOf(path: string, name: string): string {

@@ -1,4 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js';
+import { SUPER_IDENTITY } from '@grove/engine';
 import { ErrorCode, encodeUtf8 } from '@grove/wire';
 import { PathQueue } from './path-queue';
 import type { QueueSnapshot } from './queue-snapshot';
@@ -22,11 +23,12 @@ interface Reader {
 }
 
 const ANONYMOUS: Reader = { key: '', auth: { credentials: [] } };
+const UNCHECKED: Reader = { key: 'unchecked', auth: asAuthenticated(ANONYMOUS.auth, [SUPER_IDENTITY]), isOwn: true };
 
 /**
- * The lock queues that are in use, shared between callers as widely as permissions allow. A world-readable path has a single queue. For
- * other paths, callers with the same credentials share a queue. If access depends on the caller's IP address, each address gets a separate
- * queue.
+ * The lock queues that are in use. All waiters of a path share one. Followers share queues as widely as permissions allow: a world-readable
+ * path has a single queue, and for other paths, callers with the same credentials share one. If access depends on the caller's IP address,
+ * each address gets a separate queue.
  */
 export class PathQueues {
   private readonly queues = new Map<string, PathQueue>();
@@ -39,6 +41,11 @@ export class PathQueues {
   /** The number of queues in memory, for tests. */
   get size(): number {
     return this.queues.size;
+  }
+
+  /** Checks no permission, so the caller of this method must. */
+  readUnchecked(path: string, zxid: number, done: (result: Result<QueueView>) => void): void {
+    this.readAs(UNCHECKED, path, zxid, done);
   }
 
   read(path: string, zxid: number, auth: CallerAuth, done: (result: Result<QueueView>) => void): void {

@@ -22,6 +22,13 @@ export type RecipeServiceEngine = Pick<
 export interface CallerAuth {
   readonly caller?: Caller;
   readonly credentials: readonly Credential[];
+  /** The caller's own session, whose identities count too. */
+  readonly session?: SessionKey | undefined;
+}
+
+export interface SessionKey {
+  readonly sessionId: number;
+  readonly sessionSecret: Uint8Array;
 }
 
 export interface Failure {
@@ -42,7 +49,7 @@ export interface RecipeServicePorts {
 }
 
 /** Returns a copy of the `CallerAuth` in which the credentials are replaced by the identities that `engine.authenticate` verified. */
-export function asAuthenticated({ caller }: CallerAuth, authenticated: readonly string[]): CallerAuth {
+export function asAuthenticated({ caller, session }: CallerAuth, authenticated: readonly string[]): CallerAuth {
   const { authorization: _verified, ...connection } = caller ?? { identities: [] };
-  return { caller: { ...connection, authenticated }, credentials: [] };
+  return { caller: { ...connection, authenticated }, credentials: [], session };
 }

@@ -11,11 +11,14 @@ export class QueueSnapshot {
     readonly zxid: number,
     /** True if the lock path exists. */
     readonly exists: boolean,
+    /** See `accessVersionOf`. */
+    readonly accessVersion: number,
   ) {}
 
-  static of(names: readonly string[], zxid: number, exists: boolean): QueueSnapshot {
+  static of(names: readonly string[], zxid: number, exists: boolean, accessVersion: number): QueueSnapshot {
     const listed = new LockQueue(names);
-    return new QueueSnapshot(listed, new Map(listed.nodes.map(({ name }, at) => [name.slice(0, PREFIX_LENGTH), at])), 0, zxid, exists);
+    const byPrefix = new Map(listed.nodes.map(({ name }, at) => [name.slice(0, PREFIX_LENGTH), at]));
+    return new QueueSnapshot(listed, byPrefix, 0, zxid, exists, accessVersion);
   }
 
   get length(): number {
@@ -32,7 +35,7 @@ export class QueueSnapshot {
 
   /** Returns, in constant time, the queue after its first `count` nodes were deleted. None of them may belong to a LeaderLatch. */
   withoutFirst(count: number, zxid: number): QueueSnapshot {
-    return new QueueSnapshot(this.listed, this.byPrefix, this.deletedCount + count, zxid, true);
+    return new QueueSnapshot(this.listed, this.byPrefix, this.deletedCount + count, zxid, true, this.accessVersion);
   }
 
   /** Returns the name of the lock node with this prefix, or null. */
@@ -40,9 +43,9 @@ export class QueueSnapshot {
     return this.listed.nodes[this.indexOf(prefix)]?.name ?? null;
   }
 
-  /** Returns true if both snapshots have the same lock nodes. */
+  /** Returns true if both snapshots have the same lock nodes and permissions. */
   isSame(other: QueueSnapshot): boolean {
-    if (other.exists !== this.exists || other.length !== this.length) return false;
+    if (other.exists !== this.exists || other.length !== this.length || other.accessVersion !== this.accessVersion) return false;
     for (let index = 0; index < this.length; index++) if (other.at(index)?.name !== this.at(index)?.name) return false;
     return true;
   }

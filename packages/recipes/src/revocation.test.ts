@@ -319,3 +319,43 @@ describe("in the caller's own session", () => {
     expect(world.held(2, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
   });
 });
+
+describe('waiters', () => {
+  const long = { timeoutMs: 40_000, waitMs: 20_000 };
+
+  test('with different addresses share one list of the queue', () => {
+    const { world } = restrictedCluster();
+    for (let at = 0; at < 100; at++) {
+      world.hold(1, { id: idOf(`w${at}`), ...long }, { ...ANN, caller: { ...ANN.caller, identities: [`ip:10.0.0.${at}`] } });
+      world.cluster.clock.run(10);
+    }
+    expect(world.holding(1).pathsInUse).toBe(1);
+    expect(world.lists).toBeLessThan(300);
+  });
+
+  test.each([
+    ['is released', true],
+    ['stays held', false],
+  ])('that have lost their role are refused if the lock %s', (_, isReleased) => {
+    const { world, change } = restrictedCluster();
+    const token = tokenOf(world.held(1, { id: idOf('holder'), ...long }, ROOT));
+    const waiting = world.hold(2, long, ANN);
+    world.cluster.clock.run(500);
+    change([annWith('one')], []);
+    if (isReleased) world.held(1, { id: idOf('holder'), token, release: true }, ROOT);
+    world.cluster.clock.run(isReleased ? 100 : 10_000);
+    expect(waiting.answer).toMatchObject({ ok: false, code: ErrorCode.NOAUTH });
+  });
+
+  test("have their own session's identities", () => {
+    const world = new RecipeTestCluster();
+    const ann = new TestClient(world.cluster).open(1);
+    ann.do({ type: 'addAuth', credential: { scheme: 'digest', credential: encodeUtf8('ann:secret') } });
+    ann.do(create('/private'));
+    ann.do({ type: 'setAcl', path: '/private', acl: [{ rights: 31, identity: { scheme: 'auth', id: '' } }], aversion: null });
+    const request = { path: '/private/lock', session: { sessionId: ann.sessionId, sessionSecret: ann.secret }, waitMs: 1 };
+    const token = tokenOf(world.held(1, request));
+    expect([world.held(2, { ...request, token }).state, world.held(3, { ...request, id: idOf('b') }).state]).toEqual(['held', 'queued']);
+    expect(world.refused({ path: request.path, id: idOf('c') }).code).toBe(ErrorCode.NOAUTH);
+  });
+});

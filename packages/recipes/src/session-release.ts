@@ -1,10 +1,9 @@
 import { ErrorCode } from '@grove/wire';
 import type { HoldRequest } from './hold-messages';
-import type { SessionKey } from './confirmation';
 import type { RecipeServiceDeps } from './deps';
 import type { LockNodeKeys } from './lock-node-keys';
 import { childOf } from './path-queue';
-import { asAuthenticated, type CallerAuth } from './ports';
+import { asAuthenticated, type CallerAuth, type SessionKey } from './ports';
 import { valueOf, type Task } from './task';
 
 /**

@@ -1,9 +1,9 @@
 import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryResponse, type UnaryKind } from '@grove/wire';
-import type { RecipeServicePorts, CallerAuth } from './ports';
+import type { RecipeServicePorts, CallerAuth, SessionKey } from './ports';
 import { awaiting, fail, type Task } from './task';
 
 export interface CallDetails {
-  readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
+  readonly session?: SessionKey;
   readonly requestId?: Uint8Array;
   readonly zxidBeforeFirstAttempt?: number;
   readonly minZxid?: number;
@@ -27,9 +27,9 @@ export class TreeCalls {
 
   do<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
-    auth: CallerAuth,
+    { session: own, ...auth }: CallerAuth,
     done: (response: UnaryResponse<Kind>) => void,
-    { session, onAnswer, ...details }: CallDetails = {},
+    { session = own, onAnswer, ...details }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
     const call = {
@@ -37,7 +37,8 @@ export class TreeCalls {
       sessionId: session?.sessionId ?? 0,
       sessionSecret: session?.sessionSecret ?? NO_BYTES,
       linearizable: false,
-      minZxid: 0,
+      // Without a zxid, a read in a session would first catch up with the leader.
+      minZxid: own === undefined ? 0 : engine.appliedZxid,
       ...details,
       ...auth,
     };

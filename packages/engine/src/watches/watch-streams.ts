@@ -74,7 +74,9 @@ export class WatchStreams {
     const { call, reader } = stream;
     // Without the secret, a caller could use up the limits of another session's identity.
     const identities = stream.hasSessionSecret ? withSessionIdentities(tree, reader) : reader.identities;
-    stream.identity = identityName(identities) || identityName(call.opener?.identities ?? []);
+    const name = identityName(identities);
+    const opener = call.opener?.authenticated ?? call.opener?.identities;
+    stream.identity = opener !== undefined && (name === '' || name === SUPER_IDENTITY) ? identityName(opener) : name;
     const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
     if (!watchBudget.admits(stream.bytes, ownStreams, stream.identity)) return stream.fail(ErrorCode.THROTTLEDOP, watchBudget.refusal);
     const overRate = fairness.rateRefusal(identities);
