@@ -41,6 +41,17 @@ export const cacheScenarios: Scenarios = {
     expect((await cache.awaitEvents('cacheChange', 2)).map(({ data }) => data)).toEqual(['new', null]);
   },
 
+  'a cache gains a subtree that becomes readable': async ({ admin, client, root }) => {
+    await admin.create(`${root}/a`, 'granted', { acl: PRIVATE });
+    await admin.create(`${root}/a/b`, 'child', { acl: OPEN });
+    await client.call('sync', { path: root });
+    const cache = await client.open('cache', { path: root });
+    expect(await contentsOf(cache, root)).toEqual({ '.': '' });
+    await admin.setAcl(`${root}/a`, OPEN);
+    await eventually(() => contentsOf(cache, root), { '.': '', './a': 'granted', './a/b': 'child' });
+    await cache.ask('stop');
+  },
+
   'a cache or discovery keeps its contents while its root is unreadable': async ({ admin, connect, root }) => {
     const client = await connect();
     await client.call('create', { path: `${root}/a`, data: 'old' });

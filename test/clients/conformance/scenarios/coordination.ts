@@ -76,6 +76,24 @@ export const coordinationScenarios: Scenarios = {
     await observer.ask('stop');
   },
 
+  'the leader is the first candidate of any naming, and never another child': async ({ admin, client, root: path }) => {
+    await client.call('create', { path: `${path}/a-note`, data: 'not a candidate' });
+    const first = await client.open('lock', { path, kind: 'leader', naming: 'kazoo', data: 'first' });
+    const next = client.open('lock', { path, kind: 'leader', data: 'next' });
+    await eventually(() => childCount(admin, path), 3);
+    const observer = await client.open('observeLeader', { path });
+    const leaders = async (): Promise<unknown> => [
+      (await client.call('leader', { path })).leader?.data,
+      observer.received('leader').at(-1)?.leader?.data,
+    ];
+    await eventually(leaders, ['first', 'first']);
+    await first.ask('release');
+    await eventually(leaders, ['next', 'next']);
+    await (await next).ask('release');
+    await eventually(leaders, [undefined, undefined]);
+    await observer.ask('stop');
+  },
+
   'all clients share a double barrier': async ({ admin, client, names, sharedRoot: path }) => {
     await client.call('put', { path: `${path}/barrier`, data: '' });
     const member = await client.open('doubleBarrier', { path: `${path}/barrier`, count: names.length });

@@ -79,6 +79,33 @@ export const lockLossScenarios: Scenarios = {
     for (const wait of waits) await expect(wait).rejects.toMatchObject({ report: { name: 'AUTHFAILED' } });
   },
 
+  'a release reports a lock node that was just deleted, but not its own repeated deletion': async (context) => {
+    const { admin, connect, network, root: path } = context;
+    const proxies = await network();
+    const client = await connect({ endpoints: proxies.endpoints });
+    const deleted = await client.open('lock', { path });
+    await admin.delete(deleted.result.znode);
+    await failure(deleted.ask('release'), 'LOCKLOST');
+    const lock = await client.open('lock', { path });
+    void proxies.loseResponseTo(path);
+    const releasing = lock.ask('release');
+    await eventually(() => childCount(admin, path), 0);
+    proxies.cut();
+    await releasing;
+  },
+
+  'P12: a lock is lost if another znode takes the name of its lock node': async ({ admin, connect, root }) => {
+    const lock = await (await connect()).open('lock', { path: root });
+    const path = lock.result.znode;
+    await admin.multi([
+      { type: 'delete', path },
+      { type: 'create', path, data: 'foreign', kind: 'ephemeral' },
+    ]);
+    await lock.awaitEvents('lost');
+    await failure(lock.ask('release'), 'LOCKLOST');
+    expect(await admin.getData(path, { consistency: 'linearizable' })).toMatchObject({ text: 'foreign' });
+  },
+
   'a release needs no permission': async ({ admin, connect, root: path }) => {
     const lock = await (await connect()).open('lock', { path });
     await admin.setAcl(
