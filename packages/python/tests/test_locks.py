@@ -108,7 +108,7 @@ def test_a_holder_that_may_no_longer_read_the_path_loses_the_lock(client: Client
 def test_a_lock_node_that_is_replaced_before_its_watch_is_set_is_lost(
     client: Client, is_watched: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # A free lock on an existing path sets its watch at the next tick.
+    # A lock sets its watch at the next tick.
     client.multi([op.create("/l"), op.create("/m")])
     monkeypatch.setattr(client._connection.owner, "on_tick", lambda: None)
     lock, rewritten = client.lock("/l"), client.lock("/m")
@@ -167,6 +167,33 @@ def test_idle_locks_send_no_requests_and_need_no_threads(client: Client) -> None
     time.sleep(1.2)
     assert (session._writer._last_id, all(lock.held for lock in locks)) == (requests, True)
     assert threading.active_count() <= threads + 2
+
+
+def test_a_waiter_needs_no_thread_and_sends_its_data_once(client: Client, proxy: Proxy) -> None:
+    async def main() -> None:
+        async with aio.connect(proxy.endpoint) as remote:
+            await remote.register("/s")
+            threads = threading.active_count()
+            waiters = [asyncio.create_task(remote.read_lock("/l", data="waiter")) for _ in range(30)]
+            while sum(getattr(each, "is_blocked", False) for each in list(remote._connection.resources)) < 30:
+                await asyncio.sleep(0.01)
+            assert threading.active_count() <= threads + 2
+            # The calls are repeated on a new connection.
+            proxy.down_after = b"waiter"
+            proxy.drop_responses()
+            holder.release()
+            assert {client.get(lock.znode).text for lock in await asyncio.gather(*waiters)} == {"waiter"}
+
+    holder = client.lock("/l")
+    asyncio.run(asyncio.wait_for(main(), 30))
+
+
+def test_the_leader_is_the_oldest_candidate_after_the_sequence_has_wrapped(client: Client) -> None:
+    for name in ("instance-2147483645", "x-lock--2147483648", "x__rlock__2147483647", "config"):
+        client.create(f"/e/{name}", name, parents=True)
+    leader = client.leader("/e")
+    assert leader is not None
+    assert leader.text == "x__rlock__2147483647"
 
 
 def test_waiters_for_permits_never_exceed_them(client: Client, grove_replica: Replica) -> None:

@@ -85,11 +85,20 @@ def test_a_cache_follows_lost_and_restored_access(client: Client, monkeypatch: p
         client.set_acl("/c/a", public)
         cache.wait_for(lambda _: cache.error is None, 10)
         client.set_acl("/c", hidden)
-        with pytest.raises(grovekeeper.NoAuthError):
-            cache.wait_for(lambda _: False, 10)
+        assert "/c/a" in cache.wait_for(lambda _: isinstance(cache.error, grovekeeper.NoAuthError), 10)
         client.set_acl("/c", public)
         eventually(lambda: cache.error is None)
         assert [node.text for node in cache.children()] == ["1"]
+
+
+def test_a_cache_applies_a_multi_that_spans_frames_in_one_step(client: Client, grove_replica: Replica) -> None:
+    paths = [f"/c/{number}" for number in range(8)]
+    client.multi([op.create(path) for path in ["/c", *paths]])
+    with grovekeeper.connect(grove_replica.endpoints) as other, other.cache("/c") as cache:
+        revision = cache._resource.revision
+        client.multi([op.set(path, bytes(100_000)) for path in paths])
+        nodes = cache.wait_for(lambda nodes: nodes[paths[0]].data, 10)
+        assert ({len(nodes[path].data) for path in paths}, cache._resource.revision) == ({100_000}, revision + 1)
 
 
 def test_cache_changes_are_ordered_and_a_backlog_is_merged(client: Client) -> None:

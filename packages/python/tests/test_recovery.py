@@ -142,6 +142,10 @@ def test_an_unanswered_write_does_not_delay_a_new_login(operator: Operator) -> N
     proxy.close()
 
 
+def count_waiters(client: Client) -> int:
+    return sum(isinstance(each, Recipe) and each.is_established for each in list(client._connection.resources))
+
+
 def test_rejected_fixed_credentials_fail_waits_but_not_for_ever(operator: Operator) -> None:
     operator.client.lock("/t/l")
     with ThreadPoolExecutor() as pool, connect(operator.endpoints, user="ann", password="first") as client:
@@ -176,7 +180,7 @@ def test_objects_share_their_logins_and_end_with_the_client(
         loops = [pool.submit(deque, each("/t/w")) for each in openers * 3]
         waiting = pool.submit(client.lock, "/t/l")
         operator.await_children("/t/l", 2)
-        eventually(lambda: len(client._connection.main.core.watches._all()) == 11)
+        eventually(lambda: len(client._connection.main.core.watches._all()) == 10 and count_waiters(client) == 1)
         client.sync()
         operator.set_policy("second", ends_logins=True)
         eventually(lambda: "cannot log in" in caplog.text)
@@ -211,10 +215,7 @@ def test_a_refusal_fails_only_a_call_that_has_not_begun_to_wait(
     with ThreadPoolExecutor() as pool, connect(operator.endpoints, user="ann", password="first") as client:
         watch, member = client.watch("/t/w"), pool.submit(client.double_barrier, "/t/d", 2)
         waiting = pool.submit(client.lock, "/t/l", timeout=3)
-        eventually(lambda: len(client._connection.main.core.watches._all()) == 2)
-        eventually(
-            lambda: all(each.is_established for each in list(client._connection.resources) if isinstance(each, Recipe))
-        )
+        eventually(lambda: count_waiters(client) == 2)
         operator.await_children("/t/d", 1)
         client.sync()
         operator.set_policy(has_access=False)

@@ -5,6 +5,7 @@ from typing import Any
 
 from google.protobuf.message import Message
 
+from ._errors import GroveError, NoNodeError
 from ._proto import coordination_pb2 as pb
 
 
@@ -28,6 +29,12 @@ class Chroot:
     def to_client(self, path: str) -> str:
         """A path outside the chroot, such as the ancestor that has denied a request, appears as the root."""
         return path[len(self.root) :] if path.startswith(self._prefix) else path and "/"
+
+    def explain(self, error: GroveError) -> None:
+        """Names the chroot in NONODE, because a common cause is a path that already includes it."""
+        if isinstance(error, NoNodeError):
+            cause = error.detail or "the znode or its parent does not exist"
+            error.detail = f"{cause}; paths are relative to the chroot {self.root}"
 
     def request[M: Message](self, original: M) -> M:
         """Returns a translated copy."""

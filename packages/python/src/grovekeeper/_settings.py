@@ -61,6 +61,7 @@ class TlsSource:
         self._has_failed = self._prefers_previous = False
         files = [file for file in (tls.ca, tls.cert, tls.key) if file is not None and not isinstance(file, bytes)]
         self._has_pipe = not all(map(os.path.isfile, files))
+        self.has_cert_file = tls.cert in files and not self._has_pipe
 
     def current(self) -> LoadedTls:
         try:
@@ -72,6 +73,11 @@ class TlsSource:
             self._previous = self._previous if self._has_failed else self._latest
             self._latest, self._has_failed, self._prefers_previous = loaded, False, False
         return self._previous if self._prefers_previous else self._latest
+
+    def is_outdated(self, used: LoadedTls | None) -> bool:
+        """After a rejected login, returns whether the files have other content. The next connection uses that."""
+        self._prefers_previous = False
+        return self.current() != used
 
     def report_failure(self, used: LoadedTls | None) -> None:
         """After a failed handshake, the next connection tries the other content."""

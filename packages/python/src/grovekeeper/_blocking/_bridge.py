@@ -13,7 +13,7 @@ from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is_cleanup_overdue, may_wait, now
 from .._core.watch import EventBuffer
-from .._recipes.recipe import HoldKeeper
+from .._recipes.participant import HoldKeeper
 from .._types import Data, State
 
 UpdatedData = Data
@@ -21,8 +21,13 @@ UpdatedData = Data
 CALLS_OVERLAP = False
 """No other call is ordered after a call that still blocks."""
 
+
 _SIGNAL_CHECK_INTERVAL = 0.2
 _MAX_UNSENT = 10_000
+
+
+def current_caller() -> object:
+    return threading.current_thread()
 
 
 def _check_interval() -> float:

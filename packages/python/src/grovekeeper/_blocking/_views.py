@@ -19,9 +19,9 @@ from ._handles import Handle
 class View[M: Mirror, V](Handle[M]):
     """A local copy that is updated in the background.
 
-    During an outage, reads return the last known state. While the cluster denies access, reads raise that error; they
-    work again once access is restored. A loop over the view that has begun waits instead, unless the cluster rejects
-    credentials that the client cannot renew.
+    During an outage, reads return the last known state. While the cluster rejects the credentials, or denies an
+    observer access, reads raise that error. A loop over the view that has begun waits instead, unless the client
+    cannot renew the credentials.
     """
 
     def _value(self) -> V:
@@ -82,7 +82,9 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
     A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
     reloading.
 
-    A cached descendant that becomes unreadable keeps its last state. `error` reports that, and `live` is False, until
+    The cache shows all changes of a `multi` or none.
+
+    A cached znode that becomes unreadable keeps its last state. `error` reports that, and `live` is False, until
     the znode is readable again or deleted.
 
     The fields of a cached Stat that describe children or the ACL are not kept up to date.

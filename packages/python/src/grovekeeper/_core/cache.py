@@ -5,7 +5,7 @@ import copy
 import math
 import threading
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any, NoReturn
 
 from .._conversion import stat_of
@@ -25,11 +25,16 @@ _AUDIT_DELAY = 2.0
 _AUDIT_COST_FACTOR = 100
 """A reload that is not urgent waits for this multiple of the duration of a load."""
 
-Changes = list[tuple[str, Znode | None]]
+Change = tuple[str, Znode | None]
 
 
 def _version_of(node: Znode | None) -> tuple[int, int] | None:
     return None if node is None else (node.stat.mzxid, node.stat.version)
+
+
+def _lacks_data(event: pb.WatchEvent) -> bool:
+    """A replayed event can refer to data that is no longer available."""
+    return event.type != pb.EVENT_TYPE_NODE_DELETED and not event.HasField("stat")
 
 
 class _SharedList(list[Holder]):
@@ -63,6 +68,10 @@ class SubtreeMirror(Mirror):
         """Why the subscription has ended."""
         self._backlog: list[pb.WatchEvent] | None = None
         """The events since the start of the load in progress."""
+        self._transaction: list[pb.WatchEvent] = []
+        """The events of a zxid that may still be incomplete."""
+        self._has_gap = True
+        """True if the copy lacks changes, so that applying later ones would yield a state that never existed."""
         self._is_stale = self._needs_audit = False
 
     @property
@@ -110,6 +119,13 @@ class SubtreeMirror(Mirror):
         started = now()
         try:
             await self._load()
+        except NoAuthError as error:
+            if not self.ready:
+                raise
+            is_new, self.denial = self.denial is None, error
+            self.publish(is_new)
+            await self.pause_after(error, "follow")
+            return
         finally:
             self._backlog = None
         audit_delay = max(_AUDIT_DELAY, min(now() - started, 1) * _AUDIT_COST_FACTOR)
@@ -132,7 +148,7 @@ class SubtreeMirror(Mirror):
             pass
         nodes = subtree.nodes
         with self.connection.mutex:
-            if isinstance(self._interruption, CompactedError):
+            if isinstance(self._interruption, CompactedError) or any(map(_lacks_data, backlog)):
                 return
             if self._interruption is not None:
                 raise self._interruption
@@ -144,8 +160,8 @@ class SubtreeMirror(Mirror):
                         nodes[path] = node
             denial = self._keep_unreadable(nodes, set(subtree.unreadable))
             is_denial_new, self.denial = (denial is None) != (self.denial is None), denial
-            gone: Changes = [(path, None) for path in reversed(self._nodes) if path not in nodes]
-            self._backlog = None
+            gone: list[Change] = [(path, None) for path in reversed(self._nodes) if path not in nodes]
+            self._backlog, self._has_gap = None, False
             self.publish(self._store_all([*gone, *nodes.items()]) or is_denial_new)
         if denial is not None and is_denial_new:
             log.warning("cannot follow all of %r, and will retry: %s", self.path, denial)
@@ -168,9 +184,19 @@ class SubtreeMirror(Mirror):
         pass
 
     def on_event(self, event: pb.WatchEvent) -> None:
+        if not self._transaction:
+            self._watches.at_end_of_zxid.append(self._commit)
+        self._transaction.append(event)
+
+    def _commit(self) -> None:
+        events, self._transaction = self._transaction, []
         if (backlog := self._backlog) is not None:
-            backlog.append(event)
-        if self.ready and self._store_all(self._changes_for(event, self._nodes.get)):
+            backlog += events
+        if any(map(_lacks_data, events)):
+            self._has_gap = True
+            self.on_access_change()
+        changes = (change for event in events for change in self._changes_for(event, self._nodes.get))
+        if not self._has_gap and self._store_all(changes):
             self.revision += 1
             self.notify_soon()
 
@@ -181,9 +207,10 @@ class SubtreeMirror(Mirror):
     def on_end(self, error: GroveError) -> None:
         self._subscription, self._interruption = None, copy.copy(error)
         self._interruption.path = self.path
+        self._transaction, self._has_gap = [], True
         self.on_access_change()
 
-    def _changes_for(self, event: pb.WatchEvent, get: Callable[[str], Znode | None]) -> Changes:
+    def _changes_for(self, event: pb.WatchEvent, get: Callable[[str], Znode | None]) -> list[Change]:
         path = event.path
         cached, is_root = get(path), path == self.path
         if self._children_only and not is_root and parent_of(path) != self.path:
@@ -196,15 +223,11 @@ class SubtreeMirror(Mirror):
         if cached is None and not is_root and get(parent_of(path)) is None:
             # The parent is unreadable or already deleted. Only a listing shows whether the znode is visible anyway.
             self._needs_audit = True
-        elif event.HasField("stat"):
-            return [(path, Znode(path, event.data, stat_of(event.stat)))]
-        else:
-            # The data is no longer available.
-            self._is_stale = True
-        self.notify_soon()
-        return []
+            self.notify_soon()
+            return []
+        return [(path, Znode(path, event.data, stat_of(event.stat)))]
 
-    def _store_all(self, changes: Changes) -> bool:
+    def _store_all(self, changes: Iterable[Change]) -> bool:
         """Applies the changes in one step. Returns True if any of them made a difference."""
         changed = False
         with self._mutex:

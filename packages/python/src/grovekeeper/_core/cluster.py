@@ -23,6 +23,7 @@ from .renewal_links import RenewalLinks
 from .retries import Retries
 from .route import Route
 from .runtime import Scope, now
+from .stalls import Stalls
 
 SILENCE = 1.5
 """Seconds without a response or an answer to a ping after which a call moves to the next replica."""
@@ -47,6 +48,7 @@ class Cluster:
         self.inbox: deque[Request] = deque()
         """The requests that other threads have submitted, on their way to the queues of their sessions."""
         self.held = HeldLocks()
+        self.stalls = Stalls()
         self.dropped = DroppedWrites()
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
@@ -136,6 +138,7 @@ class Cluster:
         except errors.GroveError as error:
             if chroot is not None:
                 error.path = chroot.to_client(error.path)
+                chroot.explain(error)
             error.path = error.path or path
             raise
 

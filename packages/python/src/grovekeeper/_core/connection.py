@@ -3,8 +3,8 @@
 import asyncio
 import math
 from collections import deque
-from collections.abc import Awaitable, Callable
-from typing import Protocol
+from collections.abc import Awaitable, Callable, Hashable
+from typing import Any, Protocol
 
 from .. import _errors as errors
 from .._arguments import checked_duration, checked_flag, checked_int
@@ -58,6 +58,9 @@ class Connection(Cluster):
         self.owner.on_tick = self._tick
         self.owner.before_close = self._before_release
         self.nodes = OwnedNodes(self, self.owner)
+        self.locks: dict[Hashable, tuple[Any, ...]] = {}
+        """The keepers of the unreleased locks, by their thread or task and path."""
+        self.chroot_seen_at = -math.inf
         self._tasks: dict[SessionStream, asyncio.Task[None]] = {}
         self.listeners: dict[Callable[[State], object], None] = {}
         """Called after each change of the state. They must return at once. Any thread may change the dictionary."""

@@ -76,7 +76,9 @@ class Credentials:
         name = "reading of GROVE_AUTH_FILE" if settings.has_auth_file else "password callback"
         self.others = _Renewable(name, settings.credentials, settings.credential_source)
         """A session logs in with these once."""
-        self.is_renewable = token_source is not None or settings.credential_source is not None
+        self.tls = settings.tls
+        has_only_cert_file = self.tls is not None and self.tls.has_cert_file and not settings.credentials
+        self.is_renewable = token_source is not None or settings.credential_source is not None or has_only_cert_file
         self._has_auth_file = settings.has_auth_file
 
     @property

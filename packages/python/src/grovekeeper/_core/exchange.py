@@ -129,6 +129,13 @@ class RootedExchange(Exchange):
             self._chroot.response(answer)
         super().finish(answer, error)
 
+    def outcome(self) -> pb.Answer:
+        try:
+            return super().outcome()
+        except errors.GroveError as error:
+            self._chroot.explain(error)
+            raise
+
 
 def exchange_factory(chroot: Chroot | None) -> Callable[[SessionStream, pb.Request, str, bool, float], Exchange]:
     """Returns the constructor of a client's exchanges."""

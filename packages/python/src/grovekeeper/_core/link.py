@@ -46,7 +46,7 @@ _POLL_INTERVAL = 0.25
 
 
 _HISTORY_METHODS = ("GetHistoryInfo", "ListChanges", "ReadAt", "Diff", "Restore", "PurgeHistory")
-_RECIPE_METHODS = ("TakeItem", "CompleteItem", "ReleaseItem", "EnterBarrier", "LeaveBarrier")
+_RECIPE_METHODS = ("Hold", "TakeItem", "CompleteItem", "ReleaseItem", "EnterBarrier", "LeaveBarrier")
 
 
 class StreamEndedError(ConnectionLossError):
@@ -56,6 +56,17 @@ class StreamEndedError(ConnectionLossError):
 def _method_path(method: str) -> str:
     service = "History" if method in _HISTORY_METHODS else "Recipe" if method in _RECIPE_METHODS else "Coordination"
     return f"/grove.v1.{service}Service/{method}"
+
+
+def end_of(call: grpc.Future[bytes]) -> asyncio.Future[None]:
+    loop = asyncio.get_running_loop()
+    finished = loop.create_future()
+
+    def on_done(_: object) -> None:
+        loop.call_soon_threadsafe(resolve, finished, None)
+
+    call.add_done_callback(on_done)
+    return finished
 
 
 async def _first(futures: list[asyncio.Future[Any]], seconds: float) -> None:
@@ -136,14 +147,21 @@ class Link:
         deadline = now() + timeout
         with self._in_use(path):
             await self.open(min(timeout, silence))
-            call, finished = self._start(method, request, metadata, None if math.isinf(timeout) else deadline - now())
+            call = self.start(method, request, metadata, None if math.isinf(timeout) else deadline - now())
             try:
-                await self.supervise(finished, path, silence, len(request) >= UPLOAD_BYTES)
-                response = call.result()
-            except grpc.RpcError as failure:
-                raise error_of(failure, self.endpoint, path) from None
+                await self.supervise(end_of(call), path, silence, len(request) >= UPLOAD_BYTES)
+                return self.result_of(call, path)
             finally:
                 call.cancel()
+
+    def result_of(self, call: grpc.Future[bytes], path: str = "") -> bytes:
+        """Returns the response of a call that has ended, or raises its error. Safe in any thread."""
+        try:
+            response = call.result()
+        except grpc.RpcError as failure:
+            raise error_of(failure, self.endpoint, path) from None
+        except grpc.FutureCancelledError:
+            raise ConnectionLossError(f"the connection to {self.endpoint} was closed", path) from None
         # The headers and trailers have an overhead of their own.
         self.meter.deliver(len(response), parts=2)
         return response
@@ -194,10 +212,10 @@ class Link:
         try:
             await self.open(math.inf)
             with self._in_use(""):
-                call, finished = self._start("Sync", PING, (), None)
+                call = self.start("Sync", PING, (), None)
         except GroveError:
             return False
-        await finished
+        await end_of(call)
         failure = None if call.cancelled() else call.exception()
         if call.cancelled() or (isinstance(failure, grpc.RpcError) and isinstance(error_of(failure, "", ""), _DOWN)):
             return False
@@ -205,19 +223,10 @@ class Link:
         self._responses += 1
         return True
 
-    def _start(
-        self, method: str, request: bytes, metadata: Metadata, timeout: float | None
-    ) -> tuple[grpc.Future[bytes], asyncio.Future[None]]:
-        loop = asyncio.get_running_loop()
-        finished = loop.create_future()
-
-        def on_done(_: object) -> None:
-            loop.call_soon_threadsafe(resolve, finished, None)
-
+    def start(self, method: str, request: bytes, metadata: Metadata, timeout: float | None) -> grpc.Future[bytes]:
+        """Starts a call, which shares the channel's polling thread. The link must be open, and in use."""
         stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_method_path(method))
-        call = stub.future(request, timeout=timeout, metadata=metadata)
-        call.add_done_callback(on_done)
-        return call, finished
+        return stub.future(request, timeout=timeout, metadata=metadata)
 
     @contextlib.contextmanager
     def stream(self, method: str, request: bytes, metadata: Metadata, path: str) -> Iterator[Stream]:

@@ -18,7 +18,9 @@ class Mirror(Resource):
     @property
     def live(self) -> bool:
         session = self.connection.main.core
-        return self._is_live and self.denial is None and session.has_leader and session.watches.is_restored
+        is_following = self._is_live and self.denial is None and session.has_leader and session.watches.is_restored
+        stall_end, _ = self.connection.stalls.last()
+        return is_following and session.monitor.fresh_at > stall_end
 
     async def follow(self) -> None:
         raise NotImplementedError

@@ -4,9 +4,16 @@ import asyncio
 import concurrent.futures
 import math
 import threading
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 
-from .._errors import AuthFailedError, ClosedError, GroveError, SessionExpiredError
+from .._errors import (
+    AuthFailedError,
+    BadArgumentsError,
+    ClosedError,
+    GroveError,
+    SessionExpiredError,
+    UnimplementedError,
+)
 from .._proto import coordination_pb2 as pb
 from .cluster import Cluster
 from .exchange import Exchange, exchange_factory
@@ -15,7 +22,7 @@ from .session_stream import SessionStream
 
 RELEASED = "it was released"
 DELETED = "its lock node was deleted"
-MAX_REMOVAL_PAUSE = 10.0
+_MAX_REMOVAL_PAUSE = 10.0
 
 
 class OwnedNodes:
@@ -26,7 +33,7 @@ class OwnedNodes:
         self.stream = stream
         self.new_exchange = exchange_factory(cluster.chroot)
         self.owned: set[OwnedNode] = set()
-        """The nodes that exist. Requires the mutex."""
+        """The nodes that may exist. Requires the mutex."""
         self.in_blocks: set[OwnedNode] = set()
         """The nodes of the locks whose `with` blocks are running. Any thread may change the set."""
         stream.core.on_loss = self._on_session_loss
@@ -43,6 +50,13 @@ class OwnedNodes:
                 for node in self.owned:
                     node.end_reason()
 
+    def describe_suspension(self) -> str:
+        session = self.stream.core
+        if session.is_closing:
+            return "its session was closed by an operator"
+        cause = "" if session.last_error is None else f" (last error: {session.last_error})"
+        return self.cluster.stalls.blame(session.monitor) or f"the cluster did not confirm it in time{cause}"
+
     def _on_session_loss(self, error: GroveError) -> None:
         for node in list(self.owned):
             if isinstance(error, AuthFailedError) and node.is_granted and not node.is_unwanted:
@@ -52,16 +66,24 @@ class OwnedNodes:
 
 
 class OwnedNode:
-    """Unless a method says otherwise, it is safe in any thread and in a signal handler, because it takes no lock."""
+    """Stands for an ID from before its first call, because a call without a response may have created znodes.
 
-    creation: Exchange
+    Unless a method says otherwise, it is safe in any thread and in a signal handler, because it takes no lock.
+    """
 
-    def __init__(self, nodes: OwnedNodes, on_end: Callable[[], None]) -> None:
-        """`on_end` must be safe in any thread."""
+    def __init__(
+        self, nodes: OwnedNodes, on_end: Callable[[], None], release: Callable[[], Awaitable[None]], is_deletable: bool
+    ) -> None:
+        """Runs on the background loop. `on_end` must be safe in any thread.
+
+        `release` makes the server remove the ID's znodes. If `is_deletable`, a delete of `znode` does the same.
+        """
         self._nodes = nodes
         self._cluster = nodes.cluster
         self._session = nodes.stream.core
         self._on_end = on_end
+        self._release = release
+        self._is_deletable = is_deletable
         self.znode = ""
         self.token = 0
         self.is_granted = False
@@ -79,21 +101,15 @@ class OwnedNode:
         self._is_gone = False
         self._first_removal = threading.Lock()
         self._write: Exchange | None = None
-
-    def create(self, request: pb.Request, path: str) -> None:
-        # A create that was sent is never given up, because only its answer has the name of the znode.
-        self.creation = self._nodes.new_exchange(self._nodes.stream, request, path, True, math.inf)
-        self.creation.on_finish = self._on_created
-        self._nodes.stream.submit(self.creation)
+        with self._cluster.mutex:
+            nodes.owned.add(self)
 
     def end_reason(self) -> str | None:
         """Returns why the node no longer counts, or None. After it has returned a reason, it always does."""
         if self._cluster.scope.inherited:
             return "it belongs to the parent process"
         if self.is_granted and now() >= self._session.monitor.valid_until:
-            error = self._session.last_error
-            cause = ", for example because this process was paused" if error is None else f" (last error: {error})"
-            self._set_end(f"the cluster did not confirm it in time{cause}")
+            self._set_end(self._nodes.describe_suspension())
         # This is read last, because it is set before the next session can raise `valid_until`.
         return self._end
 
@@ -105,10 +121,17 @@ class OwnedNode:
         """Deletes the znode after the client's earlier writes, and keeps trying for as long as the session lasts."""
         self.is_unwanted = True
         self.end(RELEASED)
-        if not self.znode:
-            self._cluster.scope.call_soon(self._withdraw)
-        elif self._first_removal.acquire(blocking=False):
-            self._delete(0.125, self.is_granted)
+        if self._is_gone or not self._first_removal.acquire(blocking=False):
+            return
+        if self._is_deletable and self.znode:
+            self._delete(0.125, is_conditional=True)
+        else:
+            self._cluster.scope.shielded(self._keep_releasing())
+
+    def on_deleted(self) -> None:
+        """The removal shows whether the session has ended, and covers any other znode of the ID."""
+        self.end(DELETED)
+        self.remove()
 
     def forget(self, reason: str) -> None:
         """Records that the znode does not exist. Requires the mutex."""
@@ -123,9 +146,13 @@ class OwnedNode:
     def on_session_end(self, error: GroveError) -> None:
         """Requires the mutex."""
         reason = error.detail if isinstance(error, ClosedError) else f"its session has ended ({error})"
-        # After the validity has ended, a missing session proves nothing about the time of the release.
-        if isinstance(error, SessionExpiredError) and now() < self._session.monitor.valid_until:
-            self.late_loss = reason
+        if isinstance(error, SessionExpiredError):
+            reason = f"its session was closed or has expired ({error})"
+            # The other session can report the deletion first.
+            self._end = reason if self._end == DELETED else self._end
+            # After the validity has ended, a missing session proves nothing about the time of the release.
+            if now() < self._session.monitor.valid_until:
+                self.late_loss = reason
         self.forget(reason)
 
     def _set_end(self, reason: str) -> None:
@@ -134,20 +161,18 @@ class OwnedNode:
             self._end = reason
             self._on_end()
 
-    def _on_created(self) -> None:
-        answer = self.creation.answer
-        if answer is None or answer.code or self._session.is_retiring:
-            self.forget("it was not created")
-            return
-        self._nodes.owned.add(self)
-        self.token, self.znode = answer.create.stat.czxid, answer.create.path
-        if self.is_unwanted:
-            self._cluster.scope.call_soon(self.remove)
-
-    def _withdraw(self) -> None:
-        with self._cluster.mutex:
-            if not self.creation.sequence:
-                self.creation.finish(None)
+    async def _keep_releasing(self) -> None:
+        pause = 0.125
+        while not self._is_gone:
+            try:
+                await self._release()
+            except BadArgumentsError, UnimplementedError:
+                pass  # The first call was rejected for the same reason.
+            except GroveError:
+                await asyncio.sleep(pause := min(2 * pause, _MAX_REMOVAL_PAUSE))
+                continue
+            with self._cluster.mutex:
+                self.forget(RELEASED)
 
     def _delete(self, pause: float, is_conditional: bool = False) -> None:
         request = pb.Request(delete=pb.DeleteRequest(path=self.znode, as_owner=True))
@@ -190,4 +215,4 @@ class OwnedNode:
 
     def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
         delay = max(pause, refusal.retry_after_ms / 1000)
-        asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, MAX_REMOVAL_PAUSE))
+        asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, _MAX_REMOVAL_PAUSE))

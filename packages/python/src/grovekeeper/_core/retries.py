@@ -54,12 +54,10 @@ class Retries:
     async def after(self, error: errors.GroveError, link: Link, revision: int | None) -> None:
         """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed.
 
-        `revision` is that of the attempt's credentials. With None, a rejection is final.
+        `revision` is that of the attempt's credentials. With None, only the TLS files are read again.
         """
-        if isinstance(error, errors.AuthFailedError) and revision is not None and self._renewals < 2:
-            self._renewals += 1
-            if await self._credentials.renew(revision, min(self._deadline, now() + RENEWAL_TIMEOUT)):
-                return
+        if isinstance(error, errors.AuthFailedError) and await self._renew(error, link, revision):
+            return
         is_misconfigured = isinstance(error, _MISCONFIGURED)
         if not isinstance(error, TRANSIENT) and not is_misconfigured:
             raise error
@@ -76,3 +74,14 @@ class Retries:
         await asyncio.sleep(min(pause, self._deadline - now()))
         if now() >= self._deadline:
             raise error
+
+    async def _renew(self, error: errors.AuthFailedError, link: Link, revision: int | None) -> bool:
+        """Returns True if the attempt is to be repeated with another certificate or other credentials."""
+        tls = self._credentials.tls
+        if has_new_files := tls is not None and tls.is_outdated(link.tls):
+            self._abandon(link, error)
+        self._renewals += 1
+        if self._renewals > 2:
+            return False
+        deadline = min(self._deadline, now() + RENEWAL_TIMEOUT)
+        return has_new_files or (revision is not None and await self._credentials.renew(revision, deadline))

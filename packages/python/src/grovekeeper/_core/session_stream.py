@@ -7,6 +7,8 @@ import queue
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any
 
+import grpc
+
 from .._errors import AuthFailedError, ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
@@ -51,6 +53,7 @@ class SessionStream:
         self.close_after = -math.inf
         """The time before which a replaced session is not closed, unless the client is."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self._calls: set[grpc.Future[bytes]] = set()
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
@@ -75,6 +78,13 @@ class SessionStream:
             self._cluster.scope.call_soon(self._resumed.set)
         elif self._wakeups.empty():
             self._wakeups.put(None)
+
+    def start_call(self, method: str, request: bytes, timeout: float | None = None) -> grpc.Future[bytes]:
+        """Starts a unary call on the connection of the session, which must be ready. The call ends with the stream."""
+        call = self.link.start(method, request, self._cluster.metadata(), timeout)
+        self._calls.add(call)
+        call.add_done_callback(self._calls.discard)
+        return call
 
     async def run(self, on_ready: Callable[[], None] = lambda: None) -> None:
         """Makes one connection after another. Unless the session is renewable, it raises the error that ends it."""
@@ -153,6 +163,8 @@ class SessionStream:
             await self._await_login(error)
             await self._settle_writes()
             return
+        if isinstance(error, SessionExpiredError) and (stall := self._cluster.stalls.blame(self.core.monitor)):
+            error = SessionExpiredError(stall)
         with self._cluster.mutex:
             (self.core.expire if isinstance(error, SessionExpiredError) else self.core.fail)(error, now())
         if not self._renewable:
@@ -222,6 +234,7 @@ class SessionStream:
             # The ticks are most of an idle client's CPU time.
             is_idle = core.monitor.is_quiet and not core.is_busy and not core.queue.waiting
             await asyncio.sleep(2 * TICK_INTERVAL if is_idle else TICK_INTERVAL)
+            cluster.stalls.tick()
             self.on_tick()
             if self._is_used:
                 self._is_used = False
@@ -235,7 +248,7 @@ class SessionStream:
                         self.wake()
                     core.set_token(cluster.credentials.token.value)
                     self._set_renewal(core.needs_renewal_everywhere(self._renewal is not None, now()))
-                    core.tick(now())
+                    core.tick(now(), has_calls=bool(self._calls))
             except GroveError as error:
                 resolve(self.failure, error)
             else:
@@ -336,6 +349,8 @@ class SessionStream:
                     # This precedes the cancellation of the call, which would replace the error.
                     with cluster.mutex:
                         fail(error)
+                    for call in self._calls.copy():
+                        call.cancel()
         except GroveError as closed:
             with cluster.mutex:
                 fail(error := closed)

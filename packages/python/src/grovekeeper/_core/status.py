@@ -10,9 +10,10 @@ from .._proto import status_pb2
 
 _TLS_FAILURE = re.compile(
     r"CERTIFICATE_VERIFY_FAILED|WRONG_VERSION_NUMBER|_ALERT_|not in peer certificate|Verification Check failed"
-    r"|Failed to create (secure|security)|Empty update",
+    r"|Empty update",
     re.IGNORECASE,
 )
+_UNUSABLE_KEY = re.compile(r"Failed to create (secure|security)|NO_COMMON_SIGNATURE_ALGORITHMS", re.IGNORECASE)
 
 
 class BrokenConnectionError(errors.ConnectionLossError):
@@ -41,6 +42,11 @@ def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveEr
             return PeerPortError(f"{endpoint}: {message}", path)
     detail = f"{endpoint}: {message}"
     match failure.code():
+        case grpc.StatusCode.UNAVAILABLE if _UNUSABLE_KEY.search(message):
+            return errors.TlsError(
+                f"{detail}; check that the TLS files are valid, that the key matches the client certificate, and that "
+                "grpcio supports the key: RSA, or ECDSA with P-256 or P-384"
+            )
         case grpc.StatusCode.UNAVAILABLE if _TLS_FAILURE.search(message):
             return errors.TlsError(f"{detail}; check the CA bundle, the server name and the client certificate")
         case grpc.StatusCode.DEADLINE_EXCEEDED:

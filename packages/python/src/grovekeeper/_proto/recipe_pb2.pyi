@@ -36,7 +36,7 @@ HOLD_STATE_HELD: HoldState
 HOLD_STATE_LOST: HoldState
 
 class HoldRequest(_message.Message):
-    __slots__ = ("path", "id", "kind", "permits", "timeout_ms", "data", "token", "wait_ms", "release", "election", "call")
+    __slots__ = ("path", "id", "kind", "permits", "timeout_ms", "data", "token", "wait_ms", "release", "election", "kazoo_naming", "acl", "keeps_session_alive", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
@@ -47,6 +47,9 @@ class HoldRequest(_message.Message):
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
     RELEASE_FIELD_NUMBER: _ClassVar[int]
     ELECTION_FIELD_NUMBER: _ClassVar[int]
+    KAZOO_NAMING_FIELD_NUMBER: _ClassVar[int]
+    ACL_FIELD_NUMBER: _ClassVar[int]
+    KEEPS_SESSION_ALIVE_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     id: str
@@ -58,8 +61,11 @@ class HoldRequest(_message.Message):
     wait_ms: int
     release: bool
     election: bool
+    kazoo_naming: bool
+    acl: _containers.RepeatedCompositeFieldContainer[_coordination_pb2.Acl]
+    keeps_session_alive: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: _Optional[bool] = ..., election: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: _Optional[bool] = ..., election: _Optional[bool] = ..., kazoo_naming: _Optional[bool] = ..., acl: _Optional[_Iterable[_Union[_coordination_pb2.Acl, _Mapping]]] = ..., keeps_session_alive: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class HoldResponse(_message.Message):
     __slots__ = ("state", "token", "valid_ms", "ahead", "holder", "reason", "znode", "session_id", "zxid", "next_call_ms")

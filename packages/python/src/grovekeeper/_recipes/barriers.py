@@ -9,24 +9,25 @@ from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2
 from .._session.watches import parent_of
 from .changes import Changes
-from .participant import Participant
+from .participant import HoldKeeper
 from .recipe import Recipe
 from .service import call, session_options
-from .znodes import create_containers, read_stat
+from .znodes import create_chroot, read_stat
 
 
 async def raise_barrier(connection: Connection, path: str, deadline: float) -> None:
+    request, parent = pb.Request(create=pb.CreateRequest(path=path, for_recipe=True)), parent_of(path)
+    containers = pb.CreateRequest(path=parent, kind=pb.NODE_KIND_CONTAINER, parents=True, for_recipe=True)
     with contextlib.suppress(NodeExistsError):
+        # An empty container can be deleted at any time.
         while True:
             try:
-                await connection.send(
-                    connection.new_write(
-                        pb.Request(create=pb.CreateRequest(path=path, for_recipe=True)), path, deadline
-                    )
-                )
+                await connection.send(connection.new_write(request, path, deadline))
                 return
             except NoNodeError:
-                await create_containers(connection, parent_of(path), deadline)
+                await create_chroot(connection, deadline)
+                with contextlib.suppress(NodeExistsError):
+                    await connection.write(pb.Request(create=containers), parent, deadline)
 
 
 class DeletionWait(Recipe):
@@ -44,10 +45,10 @@ class DeletionWait(Recipe):
             if await read_stat(self.connection, self.path, linearizable=True) is None:
                 return True
             await self.await_change(changes)
-            return changes.count > 0
+            return changes.has_event
 
 
-class MemberKeeper(Participant):
+class MemberKeeper(HoldKeeper):
     """A member of a double barrier."""
 
     goal, obstacle = "the group did not form", "too few members have arrived"

@@ -14,29 +14,18 @@ POLL_INTERVAL = 1.0
 
 
 class Changes:
-    """Counts events while its block runs. A read inside the block is served after the watch has been set."""
+    """Watches a znode while its block runs. A read inside the block is served after the watch has been set."""
 
-    def __init__(
-        self,
-        owner: Resource,
-        path: str,
-        types: Sequence[pb.EventType] = DELETIONS,
-        *,
-        recursive: bool = False,
-    ) -> None:
-        mode = pb.WATCH_MODE_PERSISTENT_RECURSIVE if recursive else pb.WATCH_MODE_PERSISTENT
-        self._subscription = Subscription(pb.AddWatchRequest(path=path, mode=mode, types=types), self)
+    def __init__(self, owner: Resource, path: str, types: Sequence[pb.EventType] = DELETIONS) -> None:
+        request = pb.AddWatchRequest(path=path, mode=pb.WATCH_MODE_PERSISTENT, types=types)
+        self._subscription = Subscription(request, self)
         self._owner = owner
         self._types = types
-        self._may_have_missed = False
-        self.count = 0
-        self.needed = 1
+        self.has_event = False
+        self.has_fired = False
+        """True after an event, and if one may have been missed."""
         self.is_refused = False
         """True if no events will arrive, for example because the session has too many watches."""
-
-    @property
-    def has_fired(self) -> bool:
-        return self._may_have_missed or self.count >= self.needed
 
     def __enter__(self) -> Changes:
         with self._owner.connection.mutex:
@@ -52,12 +41,11 @@ class Changes:
 
     def on_event(self, event: pb.WatchEvent) -> None:
         if event.type in self._types:
-            self.count += 1
-            if self.has_fired:
-                self._owner.notify_soon()
+            self.has_event = self.has_fired = True
+            self._owner.notify_soon()
 
     def on_access_change(self) -> None:
-        self._may_have_missed = True
+        self.has_fired = True
         self._owner.notify_soon()
 
     def on_end(self, error: GroveError) -> None:

@@ -1,13 +1,23 @@
 """Follows the leader of an election."""
 
 import math
+import re
 
 from .._core.mirrors import Mirror
 from .._proto import coordination_pb2 as pb
 from .._types import Holder
 from .changes import POLL_INTERVAL, Changes
-from .lock_rules import first_candidate, first_instance
 from .znodes import child_of, list_children, read_znode
+
+_SEQUENCE = r"(-[0-9]{9,10}|[0-9]{10})\Z"
+_CANDIDATE = re.compile(r"(?:lock-|latch-|__(?:r?lock|READ|WRIT)__|permits-[0-9]{1,10}-)" + _SEQUENCE)
+_INSTANCE = re.compile("instance-" + _SEQUENCE)
+
+
+def _oldest(pattern: re.Pattern[str], names: list[str]) -> str | None:
+    """Compares the differences of sequence numbers as int32, which keeps their order when they wrap around."""
+    nodes = [(int(match[1]), name) for name in names if (match := pattern.search(name))]
+    return min(nodes, key=lambda node: (node[0] - nodes[0][0] + 2**31) % 2**32)[1] if nodes else None
 
 
 class LeaderMirror(Mirror):
@@ -17,10 +27,10 @@ class LeaderMirror(Mirror):
 
     async def follow(self) -> None:
         with Changes(self, self.path, (pb.EVENT_TYPE_NODE_CHILDREN_CHANGED,)) as arrivals:
-            names = (await list_children(self.connection, self.path)).children
-            if (name := first_candidate(names)) is None:
+            names = await list_children(self.connection, self.path)
+            if (name := _oldest(_CANDIDATE, names)) is None:
                 # The oldest instance of a service stands in for the leader, until a candidate arrives.
-                await self._follow_holder(first_instance(names), arrivals)
+                await self._follow_holder(_oldest(_INSTANCE, names), arrivals)
                 return
         await self._follow_holder(name)
 

@@ -8,11 +8,11 @@ from .._core.owned_node import DELETED, RELEASED
 from .._core.runtime import done_within, now
 from .._errors import GroveError, LockExpiredError, OutcomeUnknownError
 from .._proto import recipe_pb2 as pb
-from .participant import Participant
+from .participant import HoldKeeper
 from .service import call
 
 
-class ClaimKeeper(Participant):
+class ClaimKeeper(HoldKeeper):
     goal, obstacle = "no item was taken", "none is available"
     item: pb.TakeItemResponse
 

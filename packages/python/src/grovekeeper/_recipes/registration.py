@@ -3,25 +3,25 @@
 import math
 
 from .._core.connection import Connection
-from .._core.owned_node import DELETED, OwnedNode
+from .._core.owned_node import OwnedNode
 from .._core.resource import Resource
 from .._core.runtime import now
 from .._errors import DataTooLargeError, GroveError, NoNodeError
 from .._proto import coordination_pb2 as pb
+from .._proto import recipe_pb2
 from .changes import Changes
-from .lock_rules import INSTANCE_TAG
-from .recipe import Recipe
+from .lock import HoldCaller
 from .znodes import is_session_end, read_znode
 
 
-class InstanceKeeper(Recipe):
+class InstanceKeeper(HoldCaller):
     """Keeps a service instance registered, and restores its znode whenever that is lost or overwritten."""
 
     start_timed_out = Resource.start_timed_out
 
     def __init__(self, connection: Connection, path: str, data: bytes) -> None:
         super().__init__(connection, path)
-        self._data = data
+        self.request = recipe_pb2.HoldRequest(kind=recipe_pb2.HOLD_KIND_INSTANCE, data=data)
         self._requested = self._stored = 0
 
     @property
@@ -32,10 +32,10 @@ class InstanceKeeper(Recipe):
     async def run(self) -> None:
         while True:
             try:
-                if (node := await self._store()) is not None:
+                if await self._store():
                     self.ready = True
                     self.notify()
-                    await self._watch_data(node)
+                    await self._watch_data(self.node)
             except GroveError as error:
                 if is_session_end(error):
                     continue
@@ -50,7 +50,7 @@ class InstanceKeeper(Recipe):
             self.raise_error()
         if len(data) > self.connection.info.max_data_bytes:
             raise DataTooLargeError("", self.path)
-        self._data = data
+        self.request.data = data
         self._requested += 1
         requested = self._requested
         self.notify()
@@ -62,25 +62,24 @@ class InstanceKeeper(Recipe):
             found = await read_znode(self.connection, node.znode)
             self.error = self.refusal = None
             if found is None or found.stat.czxid != node.token:
-                with self.connection.mutex:
-                    node.forget(DELETED)
-            elif found.data != self._data:
+                node.on_deleted()
+            elif found.data != self.request.data:
                 self._requested += 1
             else:
                 await self.await_change(changes, is_due=lambda: self._stored < self._requested)
 
-    async def _store(self) -> OwnedNode | None:
-        """Returns the node once it has the latest data, or None in order to be called again."""
-        node, requested = self.node, self._requested
-        if node is None or self.znode is None:
-            if not await self.is_created(node := self.start_sequential_node(INSTANCE_TAG, self._data)):
-                return None
+    async def _store(self) -> bool:
+        """Returns True once the znode has the latest data, or False in order to be called again."""
+        requested = self._requested
+        if self.znode is None:
+            if not await self.try_enter():
+                return False
         elif self._stored < requested:
-            request = pb.Request(set_data=pb.SetDataRequest(path=node.znode, data=self._data))
+            request = pb.Request(set_data=pb.SetDataRequest(path=self.node.znode, data=self.request.data))
             try:
                 await self.connection.write(request, self.path, math.inf)
             except NoNodeError:
-                node.end(DELETED)
-                return None
+                self.node.on_deleted()
+                return False
         self._stored = requested
-        return node
+        return True

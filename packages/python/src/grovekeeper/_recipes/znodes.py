@@ -4,18 +4,17 @@ import contextlib
 import math
 
 from .._core.connection import Connection
+from .._core.runtime import now
 from .._errors import GroveError, NoAuthError, NodeExistsError, NoNodeError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 
-PAGE_SIZE = 5000
+_PAGE_SIZE = 5000
+_CHROOT_CHECK_INTERVAL = 1.0
+"""Seconds for which a chroot is presumed to exist, so that frequent locks need no further read."""
 
 
 def child_of(path: str, name: str) -> str:
     return f"/{name}" if path == "/" else f"{path}/{name}"
-
-
-def name_of(path: str) -> str:
-    return path.rpartition("/")[2]
 
 
 def is_session_end(error: GroveError) -> bool:
@@ -37,34 +36,33 @@ async def read_stat(connection: Connection, path: str, linearizable: bool = Fals
         return None
 
 
-async def list_children(connection: Connection, path: str, with_stat: bool = False) -> pb.GetChildrenResponse:
+async def list_children(connection: Connection, path: str) -> list[str]:
     """Merges all pages. The result is empty if the znode does not exist."""
-    listing = pb.GetChildrenRequest(path=path, page_size=PAGE_SIZE, with_stat=with_stat)
-    request, merged = pb.Request(get_children=listing), pb.GetChildrenResponse()
+    request = pb.Request(get_children=pb.GetChildrenRequest(path=path, page_size=_PAGE_SIZE))
+    names: list[str] = []
     with contextlib.suppress(NoNodeError):
         while True:
             page = (await connection.read(request, path, math.inf)).get_children
-            merged.MergeFrom(page)
+            names += page.children
             if not page.next_page_token:
                 break
             request.get_children.page_token = page.next_page_token
-    return merged
+    return names
 
 
-async def list_ephemeral(connection: Connection, path: str) -> list[str]:
-    """Returns the names of the readable children that are ephemeral."""
-    children = (await list_children(connection, path, with_stat=True)).entries
-    return [child.name for child in children if child.stat.kind == pb.NODE_KIND_EPHEMERAL]
+def is_chroot_known(connection: Connection) -> bool:
+    return connection.chroot is None or now() - connection.chroot_seen_at < _CHROOT_CHECK_INTERVAL
 
 
-async def create_containers(connection: Connection, path: str, deadline: float = math.inf) -> None:
-    """Creates a path and its missing ancestors. An empty container can be deleted at any time, so callers retry."""
-    if connection.chroot:
-        create = pb.CreateRequest(path="/", parents=True, for_recipe=True)
-        # A missing chroot must stay. The caller may lack the permission to create it, and it then usually exists.
-        with contextlib.suppress(NodeExistsError, *([] if path == "/" else [NoAuthError])):
-            await connection.write(pb.Request(create=create), path, deadline)
-    if path != "/":
-        create = pb.CreateRequest(path=path, kind=pb.NODE_KIND_CONTAINER, parents=True, for_recipe=True)
-        with contextlib.suppress(NodeExistsError):
-            await connection.write(pb.Request(create=create), path, deadline)
+async def create_chroot(connection: Connection, deadline: float = math.inf) -> None:
+    """Creates a missing chroot as a persistent znode, because a recipe would create it as a container."""
+    if is_chroot_known(connection):
+        return
+    # The caller may lack the permission to read or create the chroot, which then usually exists.
+    with contextlib.suppress(NodeExistsError, NoAuthError):
+        try:
+            await connection.read(pb.Request(exists=pb.ExistsRequest(path="/")), "/", deadline)
+        except NoNodeError:
+            create = pb.CreateRequest(path="/", parents=True, for_recipe=True)
+            await connection.write(pb.Request(create=create), "/", deadline)
+    connection.chroot_seen_at = now()

@@ -32,7 +32,7 @@ class Monitor:
         """True for an explicit session, and for the session of the recipes."""
         self.was_used = False
         """True if a request was answered since the last ping."""
-        self._confirmed = -math.inf
+        self.confirmed = -math.inf
         self._ping_id = 0
         self._latency = 0.0
         """How long the last pong or the start of the session took."""
@@ -42,6 +42,8 @@ class Monitor:
         self._connected = self.last_frame = self._last_tick = self._last_ping = now
         self.last_progress = now
         """The time of the last sign that a frame is on its way, such as a part of it."""
+        self.fresh_at = now
+        """Once the watches are restored, they have all events that the replica had at this time."""
         self._pings: list[float] = []
         """The times at which the unanswered pings became due. The last one has the ID `_ping_id`."""
         self._unconfirmed_ping = now
@@ -82,7 +84,7 @@ class Monitor:
 
         It is False once the session may have expired, so that renewals do not add to the reconnects after an outage.
         """
-        return self.timeout / (6 if was_aging else 3) <= now - self._confirmed < self.timeout
+        return self.timeout / (6 if was_aging else 3) <= now - self.confirmed < self.timeout
 
     def start(self, started: pb.SessionStarted, now: float) -> None:
         self._latency = now - self._connected
@@ -98,7 +100,7 @@ class Monitor:
         index = len(self._pings) - 1 - (self._ping_id - pong.id)
         if not 0 <= index < len(self._pings):
             return
-        sent = self._pings[index]
+        sent = self.fresh_at = self._pings[index]
         del self._pings[: index + 1]
         self._latency, self._behind = now - sent, pong.behind_ms / 1000
         self._was_pong_late = self._latency >= self._pong_timeout
@@ -142,10 +144,17 @@ class Monitor:
         elif self._pings and min(silence, now - self._pings[0]) >= limit:
             raise OperationTimeoutError("the replica did not respond in time")
         elif not self.is_ping_due and self._needs_ping(is_waited_on, now):
-            # The ping counts from now, because flow control can keep it from being sent.
-            self._ping_id += 1
-            self._pings.append(now)
-            self.is_ping_due, self._last_ping, self.was_used = True, now, False
+            self._add_ping(now)
+
+    def ensure_ping(self, now: float) -> None:
+        if not self._pings:
+            self._add_ping(now)
+
+    def _add_ping(self, now: float) -> None:
+        # The ping counts from now, because flow control can keep it from being sent.
+        self._ping_id += 1
+        self._pings.append(now)
+        self.is_ping_due, self._last_ping, self.was_used = True, now, False
 
     def _needs_ping(self, is_waited_on: bool, now: float) -> bool:
         # A pong confirms the previous ping, so a confirmation becomes two intervals old. That must stay well below two
@@ -161,5 +170,5 @@ class Monitor:
         )
 
     def _confirm(self, at: float) -> None:
-        self._confirmed = max(self._confirmed, at)
-        self.valid_until = self._confirmed + self.timeout * 2 / 3
+        self.confirmed = max(self.confirmed, at)
+        self.valid_until = self.confirmed + self.timeout * 2 / 3

@@ -59,6 +59,8 @@ class Request:
     min_zxid = 0
     needs_leader = False
     """Keeps a read from being served by a replica that has no leader."""
+    follows_writes = False
+    """Makes a read in a `SideQueue` wait like a write."""
     is_control = False
     """Marks a request that belongs to one connection, and is not resent."""
     is_ordered = False
@@ -213,7 +215,7 @@ class SideQueue(Queue):
         self.main, main.side = main, self
 
     def submit(self, request: Request) -> None:
-        request.awaited = self.main.unsettled_writes() if request.is_write else []
+        request.awaited = self.main.unsettled_writes() if request.is_write or request.follows_writes else []
         super().submit(request)
 
     def peek(self, session: Sender | None, now: float) -> Request | None:

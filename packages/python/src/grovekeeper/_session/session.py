@@ -48,6 +48,8 @@ class Session(SessionState):
         self.token: str | None = None
         self.is_ready = False
         """True if the session is connected to a replica that has a leader, and has logged in."""
+        self.is_closing = False
+        """True if an operator has closed the session, which only waits for its expiry."""
         self.on_loss: Callable[[GroveError], None] = lambda _: None
         """Called when the session's ephemeral znodes can no longer be relied on."""
         self.on_state: Callable[[float], None] = lambda _: None
@@ -204,8 +206,11 @@ class Session(SessionState):
         self.queue.main.require_sync()
         self.queue.peek(None, now)
 
-    def tick(self, now: float) -> None:
-        """Gives up overdue requests, and checks the connection. It must be called about every TICK_INTERVAL."""
+    def tick(self, now: float, has_calls: bool = False) -> None:
+        """Gives up overdue requests, and checks the connection. It must be called about every TICK_INTERVAL.
+
+        `has_calls` is True if unary calls wait on the connection, and rely on its pings.
+        """
         self.on_state(now)
         queue = self.queue
         is_waited_on = self.is_busy or bool(queue.waiting)
@@ -215,7 +220,7 @@ class Session(SessionState):
             queue.waiting = without_withdrawn(queue.waiting, now)
             queue.peek(None, now)
         if self._writer is not None:
-            self.monitor.tick(self._writer.bytes_in_flight, is_waited_on or self.watches.bytes > 0, now)
+            self.monitor.tick(self._writer.bytes_in_flight, is_waited_on or has_calls or self.watches.bytes > 0, now)
             if self.monitor.is_ping_due:
                 self.wake()
             if self.monitor.is_congested(now):
@@ -249,10 +254,14 @@ class Session(SessionState):
             elif kind == "started":
                 self._start(item.started, now)
             elif kind == "ended":
+                self.is_closing |= item.ended.cause == "SESSION_CLOSING"
                 # Only this client has the secret, so SESSIONMOVED means that one of its own attaches took effect late.
                 code = item.ended.code if item.ended.code not in (0, *_NOT_EXECUTED) else pb.ERROR_CODE_CONNECTIONLOSS
                 raise error_for_number(code, item.ended.message)
-        if self.resend or self.queue.waiting or self.is_retiring:
+        if self.watches.at_end_of_zxid:
+            # Only a later item shows that no more events of that zxid follow.
+            self.monitor.ensure_ping(now)
+        if self.resend or self.queue.waiting or self.is_retiring or self.monitor.is_ping_due:
             self.wake()
         if (side := self.queue.side) is not None and side.waiting:
             if side.waiting[0].awaited:
@@ -261,6 +270,7 @@ class Session(SessionState):
 
     def _start_over(self) -> None:
         self.id, self.secret, self.sequence, self.acknowledged = 0, b"", 0, 0
+        self.is_closing = False
         self._missing = self._credentials + ([] if self.token is None else [("bearer", self.token)])
 
     def _observe(self, zxid: int) -> None:

@@ -1,5 +1,6 @@
 """The persistent watches of a session, which are restored on each connection."""
 
+from collections.abc import Callable
 from typing import Protocol
 
 from .._chroot import Chroot
@@ -57,6 +58,8 @@ class Watches:
         self.is_restored = False
         """False until this connection has replayed the missed events."""
         self._is_access_change_due = False
+        self.at_end_of_zxid: list[Callable[[], None]] = []
+        """Called once, as soon as all events with the zxid of `position` have arrived. They can span frames."""
 
     def subscribe(self, subscription: Subscription) -> None:
         """Sets the watch, in order with the other requests."""
@@ -148,8 +151,11 @@ class Watches:
         """Records that the replica has sent all events up to a zxid."""
         if self.is_restored and zxid >= self.position[0]:
             self.position = after(zxid)
+            self._end_zxid()
 
     def dispatch(self, event: pb.WatchEvent) -> None:
+        if event.zxid > self.position[0]:
+            self._end_zxid()
         if self.chroot is not None:
             event.path = self.chroot.to_client(event.path)
         path = event.path
@@ -163,6 +169,10 @@ class Watches:
             if subscription.is_started and subscription.is_active:
                 subscription.subscriber.on_event(event)
         self.position = max(self.position, position_of(event.cursor))
+
+    def _end_zxid(self) -> None:
+        while self.at_end_of_zxid:
+            self.at_end_of_zxid.pop()()
 
     def _rooted(self, request: pb.Request) -> pb.Request:
         return request if self.chroot is None else self.chroot.request(request)

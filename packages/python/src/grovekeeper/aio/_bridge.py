@@ -16,13 +16,15 @@ from .._core.runtime import CLEANUP_LIMIT, check_running, done_within, finish_be
 from .._core.runtime import resolve as resolve_future
 from .._core.wakeups import wakeable_future
 from .._core.watch import EventBuffer
-from .._recipes.recipe import HoldKeeper
+from .._recipes.participant import HoldKeeper
 from .._types import Data, State
 
 UpdatedData = Data | Coroutine[Any, Any, Data]
 
 CALLS_OVERLAP = True
 """Tasks are ordered by their start, so a call that is awaited can be followed by others."""
+
+current_caller = asyncio.current_task
 
 
 def _completion[T](future: concurrent.futures.Future[T]) -> asyncio.Future[None]:

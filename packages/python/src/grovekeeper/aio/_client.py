@@ -3,6 +3,7 @@
 import inspect
 from collections.abc import Awaitable, Callable, Iterable
 from types import TracebackType
+from typing import Any
 
 from .._arguments import checked_data, checked_duration, checked_int, checked_path, checked_wait
 from .._conversion import encode_event_types
@@ -13,19 +14,25 @@ from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
 from .._errors import BadArgumentsError, LockLostError
 from .._proto import coordination_pb2 as pb
+from .._proto.recipe_pb2 import HOLD_KIND_READ, HOLD_KIND_SEMAPHORE, HOLD_KIND_WRITE, HoldRequest
 from .._recipes.barriers import MemberKeeper
 from .._recipes.leader import LeaderMirror
 from .._recipes.lock import LockKeeper
-from .._recipes.lock_rules import lock_tag, semaphore_tag
 from .._recipes.registration import InstanceKeeper
 from .._settings import Password, Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder, LockNaming, State
-from ._bridge import checked_work, finish, opener, state_reporter, wait
+from ._bridge import checked_work, current_caller, finish, opener, state_reporter, wait, wait_directly
 from ._coordination import Barrier, Membership, Queue
 from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch, close_after_writes
 from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
+
+
+def _hold_request(path: str, data: Data, naming: LockNaming = "curator", **fields: Any) -> HoldRequest:
+    if naming not in ("curator", "kazoo"):
+        raise ValueError(f"naming must be 'curator' or 'kazoo', not {naming!r}")
+    return HoldRequest(path=checked_path(path), data=checked_data(data), kazoo_naming=naming == "kazoo", **fields)
 
 
 class Client(Tree):
@@ -144,7 +151,8 @@ class Client(Tree):
     ) -> Lock:
         """Acquires an exclusive lock, which is not reentrant. Callers are served in order.
 
-        Raises BadArgumentsError if the path is in use by a recipe of another library that would ignore this lock.
+        Raises BadArgumentsError if the calling thread or task would wait for a lock that it holds itself, or if the
+        path is in use by a recipe of another library that would ignore this lock.
 
         Args:
             data: Describes this caller to others.
@@ -152,37 +160,35 @@ class Client(Tree):
             timeout: Raise WaitTimeoutError after this many seconds; 0 tries once. Default: wait without a limit.
                 If the cluster does not respond, the error can take up to 3 s longer.
         """
-        return await self._acquire(path, lock_tag("exclusive", naming), data, naming, timeout)
+        return await self._acquire(_hold_request(path, data, naming), timeout)
 
     @opener
     async def read_lock(
         self, path: str, *, data: Data = b"", naming: LockNaming = "curator", timeout: float | None = None
     ) -> Lock:
         """Acquires a lock that is shared with other readers and excludes `write_lock`. See `lock`."""
-        return await self._acquire(path, lock_tag("read", naming), data, naming, timeout)
+        return await self._acquire(_hold_request(path, data, naming, kind=HOLD_KIND_READ), timeout)
 
     @opener
     async def write_lock(
         self, path: str, *, data: Data = b"", naming: LockNaming = "curator", timeout: float | None = None
     ) -> Lock:
         """Acquires a lock that excludes readers and other writers. See `lock`."""
-        return await self._acquire(path, lock_tag("write", naming), data, naming, timeout)
+        return await self._acquire(_hold_request(path, data, naming, kind=HOLD_KIND_WRITE), timeout)
 
     @opener
     async def semaphore(self, path: str, permits: int, *, data: Data = b"", timeout: float | None = None) -> Lock:
         """Acquires one of `permits` permits. If callers pass different numbers, the smallest applies. See `lock`."""
         if not 0 < checked_int("permits", permits) < 2**31:
             raise BadArgumentsError(f"permits must be from 1 to {2**31 - 1}, not {permits}", path)
-        return await self._acquire(path, semaphore_tag(permits), data, "curator", timeout)
+        return await self._acquire(_hold_request(path, data, kind=HOLD_KIND_SEMAPHORE, permits=permits), timeout)
 
     @opener
     async def campaign(
         self, path: str, data: Data = b"", *, naming: LockNaming = "curator", timeout: float | None = None
     ) -> Lock:
         """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
-        leadership = await self._acquire(path, lock_tag("election", naming), data, naming, timeout)
-        leadership._resource.is_election = True
-        return leadership
+        return await self._acquire(_hold_request(path, data, naming, election=True), timeout)
 
     async def lead[T](
         self,
@@ -201,8 +207,8 @@ class Client(Tree):
         """
         if not callable(function):
             raise TypeError("pass the function that does the leader's work after the path, and then the data")
-        work = checked_work(function)
-        leadership = await self.campaign(path, data, naming=naming, timeout=timeout)
+        work, request = checked_work(function), _hold_request(path, data, naming, election=True)
+        leadership = await self._acquire(request, timeout)
         while True:
             try:
                 async with leadership:
@@ -210,9 +216,7 @@ class Client(Tree):
             except LockLostError:
                 if leadership._resource.loss() is None:
                     raise
-            tag = lock_tag("election", naming)
-            leadership = await self._acquire(path, tag, data, naming, timeout, is_established=True)
-            leadership._resource.is_election = True
+            leadership = await self._acquire(request, timeout, is_established=True)
 
     @opener
     async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
@@ -290,21 +294,19 @@ class Client(Tree):
     async def _close(self, is_hurried: bool) -> None:
         await close_after_writes(self._scope, self._connection.drain, self._connection.close, is_hurried)
 
-    async def _acquire(
-        self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None, is_established: bool = False
-    ) -> Lock:
-        wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"
-        keeper = LockKeeper(self._connection, checked_path(path), wait_limit, tag, checked_data(data), is_persistent)
+    async def _acquire(self, request: HoldRequest, timeout: float | None, is_established: bool = False) -> Lock:
+        keeper = LockKeeper(self._connection, request, checked_wait(timeout), current_caller())
         keeper.is_established = is_established
         lock = Lock(keeper)
         self._scope.check_usable()
         try:
-            await finish(keeper.enqueue())
-            if (read := self._connection.start_catch_up(keeper.deadline)) is not None:
-                await finish(read)
-            if (read is None or (read.answer is not None and not read.answer.code)) and keeper.grant_if_alone():
-                keeper.begin_use()
-                return lock
+            await wait_directly(keeper.send_first_call(), keeper.deadline - now())
+            if keeper.is_held_at_once():
+                if (read := self._connection.start_catch_up(keeper.deadline)) is not None:
+                    await finish(read)
+                if (read is None or (read.answer is not None and not read.answer.code)) and keeper.grant():
+                    keeper.begin_use()
+                    return lock
         except BaseException:
             await lock._close(ABORT_WAIT)
             raise

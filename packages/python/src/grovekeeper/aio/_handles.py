@@ -14,7 +14,7 @@ from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
 from .._errors import ClosedError, GroveError, LockLostError, OutcomeUnknownError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
-from .._recipes.recipe import HoldKeeper
+from .._recipes.participant import HoldKeeper
 from .._recipes.registration import InstanceKeeper
 from .._types import Data, Event
 from ._bridge import CALLS_OVERLAP, BodyGuard, finish, wait, wait_directly, wait_for_cleanup, wait_for_event
