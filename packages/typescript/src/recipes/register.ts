@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, bytesOf, type DataInput, type GroveClient } from '../index';
+import { ErrorCode, bytesOf, type DataInput, type DataResult, type GroveClient } from '../index';
 import { boundedWait } from './bounded-call';
 import { endsSession, hasCode } from './errors';
 import { REFUSED_RETRY_MS, isSessionEnded, type Sessions } from './sessions';
@@ -7,7 +7,10 @@ import { SetupLoop } from './setup-loop';
 import { readAndWatch, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, retryThrottled, remove } from './znodes';
 
-/** The registration of a service instance. If the session ends, the instance is registered again in the next session. */
+/**
+ * The registration of a service instance. If its znode is lost, for example with the session, the instance is registered again. If another
+ * client overwrites its data, the data is restored.
+ */
 export class Registration implements AsyncDisposable {
   private readonly setupLoop: SetupLoop;
   private at: { readonly client: GroveClient; readonly znode: string } | null = null;
@@ -86,15 +89,29 @@ export class Registration implements AsyncDisposable {
     this.at = { client, znode };
     if (this.isRemoved) await remove(this.sessions, client, znode);
     else if (this.data !== data) await this.update(this.data);
-    void this.watchDeletion(client, znode);
+    void this.maintain(client, znode);
   }
 
-  private async watchDeletion(client: GroveClient, znode: string): Promise<void> {
+  private async restoreData(client: GroveClient, znode: string, { data: stored, stat }: Pick<DataResult, 'data' | 'stat'>): Promise<void> {
+    const { data } = this;
+    const bytes = bytesOf(data ?? '', `the data of ${this.path}`);
+    if (bytes.length === stored.length && bytes.every((byte, at) => byte === stored[at])) return;
+    try {
+      await retryThrottled(this.sessions, () => client.setData(znode, data, { version: stat.version }));
+    } catch (error) {
+      // After a further change, the watch fires and the data is compared again.
+      if (hasCode(error, ErrorCode.BADVERSION, ErrorCode.NONODE) || endsSession(error)) return;
+      this.sessions.notify({ type: 'failed', path: this.path, error });
+    }
+  }
+
+  private async maintain(client: GroveClient, znode: string): Promise<void> {
     let wasReadable = false;
     while (!this.isRemoved && !this.sessions.isClosed) {
       try {
-        const { changed } = await readAndWatch(client, znode);
+        const { node, changed } = await readAndWatch(client, znode);
         wasReadable = true;
+        if (node !== null) await this.restoreData(client, znode, node);
         if ((await changed) !== 'deleted') continue;
         this.setupLoop.rerun();
         return;
