@@ -34,7 +34,7 @@ function statementOf({ code, skipReason }: Example): string {
 
 /** A program that runs the guide's snippets in order. */
 const snippetProgram = `package main
-import ("context"; "errors"; "fmt"; "log"; "${MODULE}")
+import ("context"; "errors"; "fmt"; "log"; "time"; "${MODULE}")
 func main() {
   client, err := grove.Connect(context.Background(), grove.Config{})
   if err != nil { log.Fatal(err) }
