@@ -18,8 +18,6 @@ const (
 	firstWait = 100 * time.Millisecond
 	// longWait is how long the later calls block.
 	longWait = 50 * time.Second
-	// sessionSilence replaces defaultSilence for a call on the connection of a session, whose pings detect a failed replica.
-	sessionSilence = 9 * time.Second
 )
 
 // participant is one ID in a lock, a service, a queue or a double barrier. Its znodes belong to the recipes' session, so they
@@ -189,7 +187,7 @@ func (p *participant) await(ctx context.Context, r *recovery, steps recipe) (isG
 func (p *participant) call(ctx context.Context, kind callKind, wait time.Duration, send recipeCall) error {
 	bound, cancel := bind(ctx, p.ownership)
 	defer cancel()
-	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, silence: sessionSilence, session: p.client.recipes},
+	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, session: p.client.recipes},
 		func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
 			call.SessionId, call.SessionSecret, call.Credentials = p.sessionID, p.secret, append(call.Credentials, p.passwords...)
 			return send(ctx, stub, call)

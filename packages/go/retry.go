@@ -256,8 +256,11 @@ func (r *retrier) attemptContext(ctx, inUse context.Context, conn *connection) (
 		defer cancel()
 		// Large messages on the data connection also delay the control connection, if they fill a queue in the network.
 		own, data := conn.meter.gauge(), r.client.pool.gauge()
-		for conn.isResponsive(probing, silence*2/3) || own.advanced(progressBytes) ||
-			(probing.Err() == nil && data.advanced(progressBytes)) {
+		isResponsive := func() bool {
+			// The pings of a session replace the probes, of which thousands of waiters would overload a slow replica.
+			return probing.Err() == nil && (r.call.session != nil || conn.isResponsive(probing, silence*2/3))
+		}
+		for isResponsive() || own.advanced(progressBytes) || (probing.Err() == nil && data.advanced(progressBytes)) {
 			if !sleep(ctx, silence/3) {
 				return
 			}
