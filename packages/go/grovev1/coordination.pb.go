@@ -7142,7 +7142,7 @@ type WatchEvent struct {
 	// The previous data, if requested and the znode was deleted or updated.
 	PreviousData []byte `protobuf:"bytes,7,opt,name=previous_data,json=previousData,proto3" json:"previous_data,omitempty"`
 	// True if the data and Stat were requested but are no longer retained, which can happen for
-	// replayed events.
+	// replayed events. With `initial_state`, it marks a NODE_DELETED event whose znode has only become unreadable.
 	DataAbsent bool `protobuf:"varint,8,opt,name=data_absent,json=dataAbsent,proto3" json:"data_absent,omitempty"`
 	// True if the previous data was requested but is no longer retained.
 	PreviousDataAbsent bool `protobuf:"varint,9,opt,name=previous_data_absent,json=previousDataAbsent,proto3" json:"previous_data_absent,omitempty"`

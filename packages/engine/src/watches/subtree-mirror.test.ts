@@ -117,7 +117,9 @@ class Client {
       .splice(0)
       .flatMap(({ clearPrefixes = [], events, consistent }) => [
         ...clearPrefixes.map((prefix) => `clear ${prefix}`),
-        ...events.map(({ path, data }) => (data === undefined ? `-${path}` : `${path}=${decodeUtf8(data)}`)),
+        ...events.map(({ path, data, dataAbsent }) =>
+          data === undefined ? `${dataAbsent === true ? 'revoke ' : '-'}${path}` : `${path}=${decodeUtf8(data)}`,
+        ),
         ...(consistent === true ? ['consistent'] : []),
       ]);
   }
@@ -186,12 +188,13 @@ test.each([
 
 test.each<[string, Operation[], string[]]>([
   ['each value', [set('/r/a', '3'), set('/r/a', '4')], ['/r/a=3', '/r/a=4', 'consistent']],
-  ['a revoked leaf', [setAcl('/r/a/b', OTHER)], ['-/r/a/b', 'consistent']],
-  ['a revoked subtree', [setAcl('/r/a', OTHER)], ['clear /r/a/', '-/r/a', 'consistent']],
+  ['a revoked leaf', [setAcl('/r/a/b', OTHER)], ['revoke /r/a/b', 'consistent']],
+  ['a deletion', [{ type: 'delete', path: '/r/a/b', version: null }], ['-/r/a/b', 'consistent']],
+  ['a revoked subtree', [setAcl('/r/a', OTHER)], ['clear /r/a/', 'revoke /r/a', 'consistent']],
   ['an ACL that still grants READ', [setAcl('/r/a', ME)], []],
   ['an ACL that still denies READ', [create('/r/x', '', OTHER), setAcl('/r/x', TEAM)], []],
   ['a granted subtree', [create('/r/x', '5', OTHER), create('/r/x/y', '6'), setAcl('/r/x', ME)], ['/r/x=5', '/r/x/y=6', 'consistent']],
-  ['a denying rule', [setPolicy([allow('/r'), deny('/r/a')])], ['clear /r/a/', '-/r/a', 'consistent']],
+  ['a denying rule', [setPolicy([allow('/r'), deny('/r/a')])], ['clear /r/a/', 'revoke /r/a', 'consistent']],
   ["another caller's rule", [setPolicy([allow('/r'), deny('/r/a', OTHER)])], []],
   ['a rule on another path', [setPolicy([allow('/r'), allow('/s')])], []],
   ['a role that no ACL names', [setPolicy([allow('/r')], [ME])], []],
@@ -204,7 +207,7 @@ test.each<[string, Operation[], string[]]>([
 
 test.each<[string, Operation, string[]]>([
   ["another caller's rule", setPolicy([allow('/r'), allow('/r', OTHER)]), ['consistent']],
-  ['an ACL', setAcl('/r/a/b', OTHER), ['consistent', '-/r/a/b', 'consistent']],
+  ['an ACL', setAcl('/r/a/b', OTHER), ['consistent', 'revoke /r/a/b', 'consistent']],
   ["the caller's rule", setPolicy([allow('/r'), deny('/r/a')]), ['clear /', '/r=0', 'consistent']],
 ])('resumes after a change of access while the stream was closed: %s', (_name, operation, expected) => {
   const { replica, client } = watched();

@@ -161,7 +161,7 @@ export class SubtreeMirror {
       return;
     }
     for (const { path, isGain } of changes) {
-      if (!isGain) this.remove(path, true);
+      if (!isGain) this.revoke(path, true);
       this.listings.push({ path, pageToken: NO_BYTES });
     }
   }
@@ -216,9 +216,9 @@ export class SubtreeMirror {
       if (wasReadable === isReadable) return;
       const now = tree.lookup(path);
       // A prefix makes the client scan its map, so none is sent for a znode that had no children.
-      if (wasReadable !== false) this.remove(path, now === null || now.childCount > 0 || now.pzxid > zxid, zxid);
+      if (wasReadable !== false) this.revoke(path, now === null || now.childCount > 0 || now.pzxid > zxid, zxid);
       if (isReadable) this.listings.push({ path, pageToken: NO_BYTES });
-    } else if (isReadable && kind === 'deleted') this.remove(path, false, zxid);
+    } else if (isReadable && kind === 'deleted') this.send(EventType.deleted, path, zxid);
     else if (isReadable) {
       const event = wasListed === true ? record.eventFor(reader, eventOf(change), path, RequestedValues.data) : null;
       if (event?.hasData === true) this.nextEvent().presentBytesField(1, event.encoded(false));
@@ -299,9 +299,10 @@ export class SubtreeMirror {
     });
   }
 
-  private remove(path: string, withDescendants: boolean, zxid = this.tree.appliedZxid): void {
+  /** Removes a znode that has become unreadable. */
+  private revoke(path: string, withDescendants: boolean, zxid = this.tree.appliedZxid): void {
     if (withDescendants) this.clearPrefixes.push(path === '/' ? path : `${path}/`);
-    this.send(EventType.deleted, path, zxid);
+    this.send(EventType.deleted, path, zxid, { dataAbsent: true });
   }
 
   private send(type: number, path: string, zxid: number, value?: EncodedEventDetails): void {
