@@ -124,7 +124,9 @@ class AsyncZnodesTest {
         var accepted = new AtomicInteger();
         Blocked producer = Blocked.start(() -> {
             while (accepted.get() < 30) {
-                grove.async().put("/full", new byte[1_000_000]).cancel(false);
+                // After the gate has opened, a write can be sent before it is cancelled.
+                String path = accepted.get() < 20 ? "/full" : "/full-later";
+                grove.async().put(path, new byte[1_000_000]).cancel(false);
                 accepted.incrementAndGet();
             }
             return null;
