@@ -50,6 +50,7 @@ function writeBuild(directory: string): void {
     'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
     'application/src/main/java/example/Reports.java': spring('java'),
     'application/src/main/java/Quickstart.java': quickstart('java'),
+    'application/src/main/java/Notice.java': guideBlock('java.md', 'Read and write', 'java'),
     'application/src/main/java/Worker.java': guideBlock('java.md', 'Elections, discovery and watches', 'java'),
     'application/src/main/java/Mailer.java': guideBlock('java.md', 'Queues', 'java'),
     'application/src/test/java/ReportTest.java': junit('java'),

@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
 /**
  * A local copy of the readable znodes of a subtree. It follows all changes after a short delay, for which {@link #sync} waits, and never
  * shows a part of a multi. During an outage or a refusal, it keeps its state, and {@link #error} returns the refusal. A child's creation
- * or deletion does not update the parent's Stat.
+ * or deletion does not update the parent's Stat. A cached znode that becomes unreadable keeps its last state, and {@link #error} returns
+ * {@code NOAUTH} until the znode is readable again or deleted.
  *
  * <p>While its client holds a lock, a leadership or a queue item, the cache shows everything that was written before the grant. The first
  * read after a grant may therefore wait for the cluster, and throws {@code TIMEOUT} after the retry timeout.
@@ -17,19 +18,23 @@ import java.util.function.BooleanSupplier;
 public final class Cache implements AutoCloseable {
     /** Receives the changes in order, on a thread of the library. A slow call delays later changes. What it throws is logged. */
     public interface Listener {
-        /** Reports a znode's new state, which is empty if it was deleted or is no longer readable. */
+        /** Reports a znode's new state, which is empty if it was deleted. */
         void onChange(String path, Optional<Node> node);
 
-        /** Reports that the cache has stopped following, for example because its root is unreadable. It keeps retrying. */
+        /** Reports that the cache has stopped following some or all znodes, for example because they are unreadable. It keeps retrying. */
         default void onError(GroveException error) {}
     }
 
     private record Change(String path, Optional<Node> node) {}
 
+    /** Limits a replica's share of time for listing a subtree that has unreadable znodes. */
+    private static final int PAUSE_PER_LISTING_TIME = 20;
+
     private final Core core;
     private final Subscription<WatchRequest, WatchResponse> stream;
     private final Znodes znodes;
     private final String root;
+    private final int depth;
     /** The state at the last consistent response. Guarded by itself. */
     private final NavigableMap<String, Node> nodes = new TreeMap<>();
     /** The results of {@link #children} that are not empty, until a child changes. Guarded by {@code nodes}. */
@@ -38,11 +43,18 @@ public final class Cache implements AutoCloseable {
     private final List<Change> pending = new ArrayList<>();
     /** True if {@code pending} may remove znodes that it then adds again unchanged. */
     private boolean isReloading;
+    /** The cached znodes that the stream has removed, but that may only be unreadable. Their deletion has no event. */
+    private final Set<String> unreadable = new HashSet<>();
+
+    private Moment nextListing = Moment.now();
 
     /** Is null during the initial load. */
     private Listener listener;
 
+    /** The refusal of the stream. */
     private volatile GroveException error;
+    /** Is set while a cached znode is unreadable. */
+    private volatile GroveException denial;
     /** The zxid as of which {@code nodes} is complete. */
     private volatile long zxid;
     /** The number of the client's grants that no read needs to wait for. */
@@ -54,6 +66,7 @@ public final class Cache implements AutoCloseable {
         core = znodes.core;
         this.znodes = znodes;
         this.root = root;
+        this.depth = depth;
         stream = new Subscription<>(
                 znodes,
                 CoordinationServiceGrpc.getWatchMethod(),
@@ -76,23 +89,28 @@ public final class Cache implements AutoCloseable {
         Deadline deadline = znodes.deadline();
         core.guard.awaitWrites(deadline);
         long wanted = core.requests.seenZxid(deadline);
-        while (zxid < wanted) {
-            error().ifPresent(refusal -> {
-                throw GroveException.of(refusal.failure);
-            });
-            stream.catchUp(wanted, () -> zxid >= wanted || error().isPresent(), deadline);
-        }
+        stream.catchUp(wanted, () -> zxid >= wanted || isStopped(), deadline);
+        error().ifPresent(refusal -> {
+            throw GroveException.of(refusal.failure);
+        });
+    }
+
+    private boolean isStopped() {
+        return error != null || stream.isClosed();
     }
 
     /** Waits for the writes that precede the grants of the held locks. An outage ends the wait together with the lock. */
     private void catchUpWithGrants() {
+        if (stream.isClosed()) {
+            throw GroveException.of(Failure.CLOSED);
+        }
         long grants = core.guard.grants.get();
         if (grants == grantsSeen) {
             return;
         }
         var deadline = new Deadline(core.settings.retryTimeout(), true, () -> false);
         for (Lock lock : core.guard.held) {
-            BooleanSupplier isDone = () -> zxid >= lock.grantZxid || error().isPresent() || !lock.isHeld();
+            BooleanSupplier isDone = () -> zxid >= lock.grantZxid || isStopped() || !lock.isHeld();
             while (lock.claim.isLock() && !isDone.getAsBoolean()) {
                 Lifecycle.despiteInterrupt(() -> stream.catchUp(lock.grantZxid, isDone, deadline));
             }
@@ -125,7 +143,7 @@ public final class Cache implements AutoCloseable {
     }
 
     private List<Node> listChildren(String path) {
-        String prefix = path.equals("/") ? path : path + "/";
+        String prefix = prefixOf(path);
         return startingWith(prefix).stream()
                 .filter(node -> !node.path().equals(path) && node.path().indexOf('/', prefix.length()) < 0)
                 .sorted(Comparator.comparingLong(node -> node.stat().czxid()))
@@ -140,16 +158,21 @@ public final class Cache implements AutoCloseable {
 
     /** Returns the reason why the cache does not follow changes, such as {@code NOAUTH}, until it follows them again. */
     public Optional<GroveException> error() {
-        return Optional.ofNullable(stream.isClosed() ? GroveException.of(Failure.CLOSED) : error);
+        return Optional.ofNullable(stream.isClosed() ? GroveException.of(Failure.CLOSED) : error)
+                .or(() -> Optional.ofNullable(denial));
     }
 
     /** A path that the cache cannot contain must not look like a missing znode. */
     private void checkPath(String path) {
-        String prefix = root.equals("/") ? root : root + "/";
+        String prefix = prefixOf(root);
         if (!path.equals(root) && (!path.startsWith(prefix) || path.endsWith("/") || path.contains("//"))) {
             throw new IllegalArgumentException("the cache of " + root + " cannot contain \"" + path
                     + "\"; pass a full path, such as " + prefix + "name");
         }
+    }
+
+    private static String prefixOf(String path) {
+        return path.equals("/") ? path : path + "/";
     }
 
     private List<Node> startingWith(String prefix) {
@@ -195,18 +218,20 @@ public final class Cache implements AutoCloseable {
         for (WatchEvent event : response.getEventsList()) {
             String path = core.chroot.relative(event.getPath());
             boolean isDeleted = event.getType() == EventType.EVENT_TYPE_NODE_DELETED;
+            isReloading |= isDeleted && event.getDataAbsent();
             pending.add(new Change(
                     path,
                     isDeleted ? Optional.empty() : Optional.of(new Node(path, event.getData(), event.getStat()))));
         }
         if (response.getConsistent()) {
-            publish(response.getZxid());
+            Lifecycle.despiteInterrupt(() -> publish(response.getZxid()));
         }
         return response.getConsistent();
     }
 
     @SuppressWarnings("ReferenceEquality") // Two changes of a path can be equal.
-    private void publish(long asOf) {
+    private void publish(long asOf) throws InterruptedException {
+        keepUnreadable();
         Map<String, Change> last = new HashMap<>();
         if (isReloading) {
             pending.forEach(change -> last.put(change.path(), change));
@@ -224,9 +249,60 @@ public final class Cache implements AutoCloseable {
         pending.clear();
         isReloading = false;
         error = null;
+        denial = unreadable.isEmpty() ? null : denial;
         zxid = asOf;
         if (listener != null) {
             changes.forEach(change -> stream.callLater(() -> listener.onChange(change.path(), change.node())));
+        }
+    }
+
+    /** Drops the pending removals of znodes that still exist, and adds those of unreadable znodes that no longer do. */
+    private void keepUnreadable() throws InterruptedException {
+        if (!isReloading && unreadable.isEmpty()) {
+            return;
+        }
+        for (Change change : pending) {
+            if (change.node().isPresent()) {
+                unreadable.remove(change.path());
+            } else if (isReloading && nodes.containsKey(change.path())) {
+                unreadable.add(change.path());
+            }
+        }
+        if (!unreadable.isEmpty() && (isReloading || nextListing.hasPassed())) {
+            removeDeleted();
+        }
+        pending.removeIf(change -> change.node().isEmpty() && unreadable.contains(change.path()));
+    }
+
+    private void removeDeleted() throws InterruptedException {
+        long began = System.nanoTime();
+        NavigableSet<String> deleted = new TreeSet<>(unreadable);
+        List<String> denied = new ArrayList<>();
+        // If the listing fails, the next response repeats it.
+        znodes.list(root, depth, (path, node) -> {
+            if (node.getUnreadable()) {
+                var below = deleted.subSet(prefixOf(path), prefixOf(path) + Character.MAX_VALUE);
+                if (deleted.remove(path) || !below.isEmpty()) {
+                    denied.add(path);
+                    below.clear();
+                }
+            } else if (deleted.contains(path)
+                    && nodes.get(path).stat().czxid() == node.getStat().getCzxid()) {
+                // The znode is readable again, and the stream is about to send it.
+                deleted.remove(path);
+            }
+        });
+        nextListing = Moment.now().plusMillis(1_000 + PAUSE_PER_LISTING_TIME * (System.nanoTime() - began) / 1_000_000);
+        unreadable.removeAll(deleted);
+        deleted.descendingSet().forEach(path -> pending.add(new Change(path, Optional.empty())));
+        if (denial == null && !denied.isEmpty()) {
+            var e = GroveException.of(
+                    GroveException.Code.NOAUTH,
+                    denied.getFirst(),
+                    "the znode is no longer readable, so the cache keeps its last state");
+            denial = e;
+            Lifecycle.LOG.warn("The cache of {} is not current: {}", root, e.getMessage());
+            stream.callLater(() -> listener.onError(e));
         }
     }
 
@@ -241,7 +317,7 @@ public final class Cache implements AutoCloseable {
                 || old.stat().version() != node.get().stat().version();
     }
 
-    /** Stops following the subtree. The cached znodes remain readable. */
+    /** Stops following the subtree. Later reads fail with {@code CLOSED}. */
     @Override
     public void close() {
         stream.close();

@@ -95,8 +95,7 @@ final class Calls {
                 boolean hasNewLogin = e.code() == Code.AUTHFAILED
                         && rpc != null
                         && rejections++ < 2
-                        && credentials.isRenewable()
-                        && !credentials.renew(deadline).texts().equals(login.texts());
+                        && (rpc.connection.abandonIfCertificateChanged() || credentials.replace(login, deadline));
                 if (!e.failure.isRetryable() && !hasNewLogin) {
                     throw e;
                 }

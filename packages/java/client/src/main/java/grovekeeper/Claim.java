@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * client's session, so it does not expire by itself, and every claim must be released.
  */
 sealed class Claim permits ItemClaim, BarrierClaim {
-    static final String SESSION_ENDED = "the session has ended";
+    static final String SESSION_ENDED = "the session was closed or has expired";
     /** A Delete that takes longer may be waiting for the rate limit, from which a release with Hold is exempt. */
     private static final Duration DELETE_LIMIT = Duration.ofMillis(500);
 

@@ -6,9 +6,10 @@ import grove.v1.Coordination.*;
 import grove.v1.CoordinationServiceGrpc;
 import grovekeeper.GroveException.Code;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,6 +43,8 @@ final class Connection {
 
     /** The unit of the time limits, in nanoseconds. */
     private final long tick;
+    /** The client certificate as of just before the connection has read the TLS files, or null. */
+    private final X509Certificate certificate;
 
     private final AtomicBoolean isPinging = new AtomicBoolean();
     private volatile long pingedAt;
@@ -49,13 +52,15 @@ final class Connection {
     /** The ticks since the last ping or received byte. Only the event loop counts, so a pause of the JVM is one tick. */
     private volatile int silentTicks;
 
-    Connection(Dialer dialer, int endpoint, long tick, NettyChannelBuilder builder) {
+    Connection(Dialer dialer, int endpoint, long tick, InetSocketAddress address) {
         this.dialer = dialer;
         this.endpoint = endpoint;
         this.tick = tick;
         pingInterval = PING_TICKS * tick;
         pingedAt = System.nanoTime() - pingInterval;
-        channel = builder.flowControlWindow(WINDOW_BYTES)
+        certificate = dialer.certificate();
+        channel = dialer.channelTo(endpoint, address)
+                .flowControlWindow(WINDOW_BYTES)
                 .channelFactory(() -> new ObservedSocket())
                 .build();
     }
@@ -80,6 +85,19 @@ final class Connection {
 
     void onEstablished() {
         isEstablished = true;
+    }
+
+    /** Reads the TLS files again, and closes the connection if they have another certificate. Returns true in that case. */
+    boolean abandonIfCertificateChanged() {
+        if (certificate == null) {
+            return false;
+        }
+        dialer.tls.context();
+        if (certificate.equals(dialer.certificate())) {
+            return false;
+        }
+        abandon("the client certificate was replaced");
+        return true;
     }
 
     boolean isCongested() {

@@ -76,15 +76,10 @@ final class Contender {
 
     /** Waits for the lock through outages and refusals, until {@code busy} has passed. */
     Optional<Lock> await(Deadline busy, Deadline deadline) throws InterruptedException {
-        boolean isChecked = false;
         while (claim == null || claim.validUntil.hasPassed()) {
             if (claim != null && busy.remaining() <= 0 && claim.response.getState() == HoldState.HOLD_STATE_QUEUED) {
                 leave();
                 return Optional.empty();
-            }
-            if (claim != null && !isChecked) {
-                isChecked = true;
-                warnIfReentered();
             }
             try {
                 step(Math.max(1, Math.min(waitMs(), NANOSECONDS.toMillis(busy.remaining()))), deadline);
@@ -97,21 +92,6 @@ final class Contender {
         waitingSince = null;
         claim = null;
         return Optional.of(lock);
-    }
-
-    /** This is no error, because the thread may have passed its lock to another one, which closes it. */
-    private void warnIfReentered() {
-        for (Lock lock : core.guard.held) {
-            if (lock.acquirer.equals(Thread.currentThread())
-                    && lock.claim.path.equals(path)
-                    && lock.claim.isPlainLock()
-                    && lock.claim.request.getPermits() == 0) {
-                Lifecycle.LOG.warn(
-                        "This thread waits for {}, which it has locked itself. Locks are not reentrant; pass the first Lock to the inner code",
-                        path);
-                return;
-            }
-        }
     }
 
     /** Long calls keep a long queue cheap. Near its head, short calls give the grant more of its validity. */

@@ -25,6 +25,7 @@ final class Core {
     final Streams streams;
     final AsyncCalls asyncCalls = new AsyncCalls(this);
     final UpdateTurns updateTurns = new UpdateTurns();
+    final Stalls stalls = new Stalls();
     final Session session;
     final Renewer renewer;
     final LockGuard guard = new LockGuard();
@@ -59,8 +60,10 @@ final class Core {
 
     /** Returns true if the client may get past a refusal without the application's help. */
     boolean isTemporaryRefusal(GroveException e) {
+        boolean isRenewable =
+                settings.credentials().isEmpty() ? dialer.certificate() != null : dialer.credentials.isRenewable();
         return e.code() == GroveException.Code.WRONGCLUSTER
-                || (e.code() == GroveException.Code.AUTHFAILED && dialer.credentials.isRenewable());
+                || (e.code() == GroveException.Code.AUTHFAILED && isRenewable);
     }
 
     /** Returns once no write that has begun so far can take effect any more. */

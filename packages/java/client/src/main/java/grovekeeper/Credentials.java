@@ -63,8 +63,13 @@ final class Credentials {
         return latest;
     }
 
+    /** Returns true if the sources have other credentials than those that were rejected. */
+    boolean replace(Login rejected, Deadline deadline) throws InterruptedException {
+        return isRenewable() && !renew(deadline).texts.equals(rejected.texts);
+    }
+
     /** Asks all sources again. */
-    Login renew(Deadline deadline) throws InterruptedException {
+    private Login renew(Deadline deadline) throws InterruptedException {
         return deadline.await(fetch(true));
     }
 

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.*;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +82,7 @@ final class Dialer {
                 var deadline = new Deadline(DIAL_TIMEOUT, false, result::isDone);
                 InetSocketAddress address = resolvers.get(endpoint).next(deadline);
                 followMove(endpoint, tick, address, result);
-                connection = new Connection(this, endpoint, tick, channelTo(endpoint, address));
+                connection = new Connection(this, endpoint, tick, address);
                 var method = CoordinationServiceGrpc.getGetServerInfoMethod();
                 var rpc = new Rpc<>(connection, method, GetServerInfoRequest.getDefaultInstance(), null, failure -> {});
                 verify(rpc.next(deadline, Long.MAX_VALUE));
@@ -131,7 +132,12 @@ final class Dialer {
         featureLevel.accumulateAndGet(info.getFeatureLevel(), Math::max);
     }
 
-    private NettyChannelBuilder channelTo(int endpoint, InetSocketAddress address) {
+    /** Returns the client certificate that was read last, or null. */
+    X509Certificate certificate() {
+        return tls == null ? null : tls.certificate();
+    }
+
+    NettyChannelBuilder channelTo(int endpoint, InetSocketAddress address) {
         String name = endpoints.get(endpoint);
         var builder = NettyChannelBuilder.forAddress(address)
                 .overrideAuthority(tls == null ? name : tls.authority(name))

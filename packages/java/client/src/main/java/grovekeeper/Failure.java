@@ -16,6 +16,8 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
     static final Metadata.Key<String> RETRY_AFTER_MS =
             Metadata.Key.of("grove-retry-after-ms", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final String MISSING = "the znode or its parent does not exist";
+
     static Failure of(Code code, String path, String detail) {
         return new Failure(code, path, detail, isTransient(code), 0, 0, -1);
     }
@@ -49,6 +51,9 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         String prefix = code + (path.isEmpty() ? "" : ": " + path);
         String detail =
                 message.startsWith(prefix) ? message.substring(prefix.length()).replaceFirst("^: ", "") : message;
+        if (code == Code.NONODE && !chroot.root().isEmpty()) {
+            detail = (detail.isEmpty() ? MISSING : detail) + "; paths are relative to the chroot " + chroot.root();
+        }
         String delayMs = trailers.get(RETRY_AFTER_MS);
         long zxid = Long.parseLong(info.getMetadataOrDefault("zxid", "0"));
         int part = Integer.parseInt(info.getMetadataOrDefault("part", "-1"));
@@ -101,7 +106,7 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         String text = !detail.isEmpty()
                 ? detail
                 : switch (code) {
-                    case NONODE -> "the znode or its parent does not exist; check the path and the chroot";
+                    case NONODE -> MISSING + "; check the path";
                     case NODEEXISTS -> "the znode already exists; use put to create or update it";
                     case BADVERSION -> "the znode has changed; read it again, or use update";
                     case NOTEMPTY -> "the znode has children; delete them first, or use deleteSubtree";

@@ -100,7 +100,10 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return core.monitor.listen(Objects.requireNonNull(listener, "listener"));
     }
 
-    /** Waits for an exclusive lock. A queued caller keeps waiting through outages, and leaves the queue if it is interrupted. */
+    /**
+     * Waits for an exclusive lock. A queued caller keeps waiting through outages, and leaves the queue if it is interrupted.
+     * Fails with {@code BADARGUMENTS} if it would wait for a lock that the calling thread has acquired.
+     */
     public Lock lock(String path) throws InterruptedException {
         return lock(path, LockKind.EXCLUSIVE);
     }
@@ -118,7 +121,14 @@ public final class GroveClient extends Znodes implements AutoCloseable {
     /** Like {@link #tryLock(String, Duration)}, for any kind. In an outage, it throws at most 3 s after {@code wait}. */
     public Optional<Lock> tryLock(String path, LockKind kind, Duration wait) throws InterruptedException {
         var name = ByteString.copyFromUtf8(core.settings.clientName());
-        return new Contender(core, path, kind.request.toBuilder().setData(name).build()).acquire(wait);
+        return acquire(path, kind.request.toBuilder().setData(name).build(), wait);
+    }
+
+    private Optional<Lock> acquire(String path, HoldRequest request, Duration wait) throws InterruptedException {
+        if (wait.isPositive()) {
+            core.guard.refuseReentry(path, request);
+        }
+        return new Contender(core, path, request).acquire(wait);
     }
 
     /** Waits until the caller is the leader, for one term. {@code data} describes the caller. Close the result to resign. */
@@ -128,9 +138,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Like {@link #campaign(String, byte[])}, for {@code LockKind.EXCLUSIVE.withKazooNaming()}. */
     public Lock campaign(String path, LockKind kind, byte[] data) throws InterruptedException {
-        return new Contender(core, path, candidacy(kind, data))
-                .acquire(Deadline.NEVER)
-                .orElseThrow();
+        return acquire(path, candidacy(kind, data), Deadline.NEVER).orElseThrow();
     }
 
     /** Joins an election, and returns. Runs {@code task} whenever this candidate becomes the leader. */

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A held lock, semaphore permit or leadership. The client renews it until it is closed or lost, and a lost lock is never
- * restored. It is not reentrant, and belongs to no thread. A write that the client begins meanwhile takes effect before the
+ * restored. It is not reentrant, and any thread may close it. A write that the client begins meanwhile takes effect before the
  * next holder is admitted, or never. After a loss, the client's writes fail with {@code LOCKEXPIRED} until the lock is closed.
  */
 public final class Lock implements AutoCloseable {
-    static final String NODE_GONE = "the lock node was deleted, or its session has ended";
+    static final String NODE_GONE = "the lock node was deleted, or its session was closed or has expired";
     private static final String RELEASED = "the lock was released";
 
     final Claim claim;
@@ -124,7 +124,7 @@ public final class Lock implements AutoCloseable {
     }
 
     void lose(String reason) {
-        if (end.compareAndSet(null, reason)) {
+        if (end.get() == null && end.compareAndSet(null, claim.core.stalls.explain(reason))) {
             if (!claim.isLock()) {
                 claim.core.guard.held.remove(this);
             }

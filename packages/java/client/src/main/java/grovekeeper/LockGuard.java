@@ -1,5 +1,7 @@
 package grovekeeper;
 
+import grove.v1.Recipe.HoldKind;
+import grove.v1.Recipe.HoldRequest;
 import grovekeeper.GroveException.Code;
 import java.util.List;
 import java.util.Set;
@@ -58,6 +60,25 @@ final class LockGuard {
             }
         }
         return write;
+    }
+
+    /** Throws if the request would wait for a lock that the calling thread has acquired. */
+    void refuseReentry(String path, HoldRequest request) {
+        for (Lock lock : held) {
+            boolean isOwn = lock.acquirer.equals(Thread.currentThread()) && lock.claim.path.equals(path);
+            if (isOwn && lock.claim.isPlainLock() && !canShare(lock.claim.request, request) && lock.isHeld()) {
+                throw GroveException.of(
+                        Code.BADARGUMENTS,
+                        path,
+                        "this thread has acquired the lock already, and locks are not reentrant; pass the first Lock to the "
+                                + "inner code. If another thread closes that Lock, acquire each lock on a new thread");
+            }
+        }
+    }
+
+    private static boolean canShare(HoldRequest one, HoldRequest other) {
+        return (one.getKind() == HoldKind.HOLD_KIND_READ && other.getKind() == HoldKind.HOLD_KIND_READ)
+                || Math.min(one.getPermits(), other.getPermits()) > 1;
     }
 
     /** Waits until each write that has begun so far has a result, or has been abandoned. */

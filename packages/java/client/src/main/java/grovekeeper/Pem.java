@@ -59,6 +59,8 @@ final class Pem {
                 throw new InvalidKeyException("it belongs to another certificate");
             }
             return key;
+        } catch (NoSuchAlgorithmException | SignatureException e) {
+            throw file.invalid("has an unsupported type (" + e.getMessage() + "); use an RSA, P-256 or Ed25519 key", e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw file.invalid(
                     "is not the key of " + certificate.getSubjectX500Principal() + " (" + e.getMessage()

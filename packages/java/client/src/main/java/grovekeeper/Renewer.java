@@ -54,8 +54,7 @@ final class Renewer {
     }
 
     String expiryReason() {
-        return Objects.requireNonNullElse(
-                refusal, "the znode was not renewed in time, because of an outage, a pause or a closed session");
+        return Objects.requireNonNullElse(refusal, "the znode was not renewed in time");
     }
 
     /** Rounds become more frequent as the validity runs out, so its end is noticed in time. */

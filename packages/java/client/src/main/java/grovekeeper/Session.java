@@ -24,6 +24,10 @@ final class Session {
     /** Null until the first session has opened. */
     private volatile Moment validUntil;
 
+    interface Call<R> {
+        R send(CallOptions session) throws InterruptedException;
+    }
+
     Session(Core core, Consumer<SessionState> listener) {
         this.core = core;
         this.listener = listener;
@@ -48,6 +52,21 @@ final class Session {
         }
     }
 
+    /** Makes a call in the session. If that has ended unnoticed, the call has had no effect, and is repeated in the next. */
+    <R> R call(Deadline deadline, Call<R> call) throws InterruptedException {
+        while (true) {
+            CallOptions session = options(deadline);
+            try {
+                return call.send(session);
+            } catch (GroveException e) {
+                if (e.code() != Code.SESSIONEXPIRED) {
+                    throw e;
+                }
+                onEnded(session.getSessionId());
+            }
+        }
+    }
+
     /** A session whose response is lost owns nothing and expires, so the request can be retried. */
     private OpenSessionResponse open(Deadline deadline) throws InterruptedException {
         var request = OpenSessionRequest.newBuilder()
@@ -66,6 +85,7 @@ final class Session {
         current.set(answer.response());
         report(SessionState.CONNECTED);
         if (isFirst) {
+            core.stalls.observe(core.lifecycle, answer.response().getTimeoutMs());
             renewer.start("renewal of the session", this::renew, () -> {});
         }
         return answer.response();
@@ -126,7 +146,10 @@ final class Session {
         OpenSessionResponse session = current.get();
         synchronized (reporting) {
             if (session != null && session.getSessionId() == id && current.compareAndSet(session, null)) {
-                Lifecycle.LOG.warn("Session {} has ended, with its locks and ephemeral znodes", id);
+                Lifecycle.LOG.warn(
+                        "Session {} has ended, with its locks and ephemeral znodes: {}",
+                        id,
+                        core.stalls.explain(Claim.SESSION_ENDED));
                 report(SessionState.EXPIRED);
                 core.monitor.onSessionEnded();
             }

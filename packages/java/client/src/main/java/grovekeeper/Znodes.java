@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -121,17 +122,24 @@ public sealed class Znodes permits GroveClient {
 
     /** Returns the readable znodes of a subtree, or none if its root is missing. A large subtree is not read atomically. */
     public Subtree subtree(String path) throws InterruptedException {
-        Deadline deadline = deadline();
-        var request = GetSubtreeRequest.newBuilder().setPath(absolute(path));
         List<Node> nodes = new ArrayList<>();
+        String cursor = list(path, 0, (each, node) -> {
+            if (!node.getUnreadable()) {
+                nodes.add(new Node(each, node.getData(), node.getStat()));
+            }
+        });
+        return new Subtree(nodes, cursor);
+    }
+
+    /** Passes on the znodes of {@code depth} levels, or of all for 0, including unreadable ones. Returns the cursor. */
+    String list(String path, int depth, BiConsumer<String, SubtreeNode> consumer) throws InterruptedException {
+        Deadline deadline = deadline();
+        var request = GetSubtreeRequest.newBuilder().setPath(absolute(path)).setMaxDepth(depth);
         while (true) {
             var page = read(getGetSubtreeMethod(), request.build(), deadline);
-            page.getNodesList().stream()
-                    .filter(node -> !node.getUnreadable())
-                    .forEach(node ->
-                            nodes.add(new Node(core.chroot.relative(node.getPath()), node.getData(), node.getStat())));
+            page.getNodesList().forEach(node -> consumer.accept(core.chroot.relative(node.getPath()), node));
             if (request.setPageToken(page.getNextPageToken()).getPageToken().isEmpty()) {
-                return new Subtree(nodes, Watch.format(page.getCursor()));
+                return Watch.format(page.getCursor());
             }
         }
     }
@@ -299,8 +307,8 @@ public sealed class Znodes permits GroveClient {
         var request = GetEphemeralsRequest.newBuilder()
                 .setPrefix(core.chroot.root() + prefix)
                 .build();
-        var response = core.requests
-                .read(getGetEphemeralsMethod(), request, core.session.options(deadline), deadline)
+        var response = core.session
+                .call(deadline, session -> core.requests.read(getGetEphemeralsMethod(), request, session, deadline))
                 .response();
         return response.getPathsList().stream()
                 .map(core.chroot::relative)
@@ -400,8 +408,9 @@ public sealed class Znodes permits GroveClient {
             MethodDescriptor<Q, R> method, Q request, String path, boolean needsSession) throws InterruptedException {
         Deadline deadline = deadline();
         try (var write = beginWrite(path)) {
-            CallOptions session = needsSession ? core.session.options(deadline) : NO_OPTIONS;
-            return send(method, request, path, session, write, deadline);
+            return needsSession
+                    ? core.session.call(deadline, session -> send(method, request, path, session, write, deadline))
+                    : send(method, request, path, NO_OPTIONS, write, deadline);
         }
     }
 
@@ -417,9 +426,7 @@ public sealed class Znodes permits GroveClient {
             var options = session.toBuilder().setLockSessionId(write.lockSessionId);
             return core.requests.write(method, request, path, options.build(), deadline);
         } catch (GroveException e) {
-            if (e.code() == Code.SESSIONEXPIRED) {
-                core.session.onEnded(session.getSessionId());
-            } else if (e.code() == Code.LOCKEXPIRED) {
+            if (e.code() == Code.LOCKEXPIRED) {
                 core.session.onEnded(write.lockSessionId);
             }
             throw e;

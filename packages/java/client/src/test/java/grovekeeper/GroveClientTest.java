@@ -4,6 +4,8 @@ import static grovekeeper.Fixtures.*;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.*;
 
+import grove.v1.Coordination.CloseSessionRequest;
+import grove.v1.CoordinationServiceGrpc;
 import grovekeeper.GroveException.Code;
 import grovekeeper.junit.GroveExtension;
 import grovekeeper.junit.GroveOptions;
@@ -173,22 +175,56 @@ class GroveClientTest {
     }
 
     @Test
-    void aCacheLosesARevokedSubtreeAndGainsAGrantedOne() throws Exception {
+    void aCacheKeepsARevokedSubtreeAndFollowsTheRest() throws Exception {
         var events = new LinkedBlockingQueue<String>();
         try (var grove = connect()) {
             grove.create("/access/a/b", bytes("1"), CreateOption.PARENTS);
             grove.create("/access/ab", bytes("2"));
             Cache cache = grove.cache("/access", (path, node) -> events.add((node.isPresent() ? "+" : "-") + path));
             grove.setAcl("/access/a", List.of(new Acl("world:anyone", Acl.ALL & ~Acl.READ)), Znodes.ANY_VERSION);
-            assertEquals("-/access/a/b", events.poll(20, SECONDS));
-            assertEquals("-/access/a", events.poll(20, SECONDS));
+            grove.delete("/access/a/b");
+            grove.create("/access/a/c", bytes("3"));
+            grove.delete("/access/ab");
+            assertEquals("/access/a", assertFails(Code.NOAUTH, cache::sync).path());
+            assertEquals("-/access/ab", events.poll(20, SECONDS));
             assertEquals(
-                    List.of("/access", "/access/ab"),
+                    List.of("/access", "/access/a", "/access/a/b"),
                     cache.nodes().stream().map(Node::path).toList());
             grove.setAcl("/access/a", List.of(new Acl("world:anyone", Acl.ALL)), Znodes.ANY_VERSION);
-            assertEquals("+/access/a", events.poll(20, SECONDS));
-            assertEquals("+/access/a/b", events.poll(20, SECONDS));
-            assertEquals(4, cache.nodes().size());
+            assertEquals("+/access/a/c", events.poll(20, SECONDS));
+            assertEquals("-/access/a/b", events.poll(20, SECONDS));
+            cache.sync();
+        }
+    }
+
+    @Test
+    void anEphemeralZnodeIsCreatedInTheNextSessionIfTheLastHasEndedUnnoticed() throws Exception {
+        try (var grove = connect()) {
+            var session = grove.core.session.options(grove.deadline());
+            var close = CloseSessionRequest.newBuilder()
+                    .setSessionId(session.getSessionId())
+                    .setSessionSecret(session.getSessionSecret());
+            grove.core.renewals.send(CoordinationServiceGrpc.getCloseSessionMethod(), close.build(), grove.deadline());
+            grove.create("/next-session", bytes(""), CreateOption.EPHEMERAL);
+            assertEquals(List.of("/next-session"), grove.ephemerals("/"));
+        }
+    }
+
+    @Test
+    void anyThreadClosesALockButItsAcquirerCannotWaitForIt() throws Exception {
+        try (var grove = connect();
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Lock own = grove.lock("/passed");
+            assertMentions("not reentrant", assertFails(Code.BADARGUMENTS, () -> grove.lock("/passed")));
+            threads.submit(own::close).get();
+
+            Lock passed = threads.submit(() -> grove.lock("/passed")).get();
+            threads.submit(() -> {
+                eventually(() -> grove.children("/passed").size() == 2);
+                passed.close();
+                return null;
+            });
+            grove.lock("/passed").close();
         }
     }
 

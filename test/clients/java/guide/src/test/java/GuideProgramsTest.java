@@ -1,8 +1,10 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import grovekeeper.Acl;
 import grovekeeper.CreateOption;
 import grovekeeper.GroveClient;
+import grovekeeper.Stat;
 import grovekeeper.junit.GroveExtension;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -21,6 +23,16 @@ class GuideProgramsTest {
         Quickstart.main(replica.endpoints().toArray(String[]::new));
         try (var grove = GroveClient.connect(replica.endpoints().get(0))) {
             assertEquals("ready", grove.get("/report").text());
+        }
+    }
+
+    @Test
+    void theNoticeIsReadOnlyAndHasATtl() throws Exception {
+        Notice.main(replica.endpoints().toArray(String[]::new));
+        try (var grove = GroveClient.connect(replica.endpoints().get(0))) {
+            var notice = grove.getAcl("/notice");
+            assertEquals(List.of(new Acl("world:anyone", Acl.READ)), notice.acl());
+            assertEquals(Stat.Kind.TTL, notice.stat().kind());
         }
     }
 
