@@ -141,6 +141,8 @@ export class Connection implements FrameEvents, Reader {
   private lastCall: number;
   /** The headers of the last call that a client started. The next call reuses their encoding if it can. */
   private lastRequestFields: readonly HeaderField[] | null = null;
+  /** On a client: how many concurrent calls the server accepts. 0 after its GOAWAY. */
+  private peerCallsMax = Infinity;
   private isClosed = false;
   /**
    * Graceful shutdown state of a server: 'announced' after the server has sent the first GOAWAY, and 'acknowledged' after the client
@@ -203,6 +205,11 @@ export class Connection implements FrameEvents, Reader {
     this.lastRequestFields = isRepeated ? last : constantHeaders(fields);
     call.sendHeaders(this.lastRequestFields);
     return call;
+  }
+
+  /** On a client: false if the server would refuse another call, or the stream IDs are used up. */
+  get canCall(): boolean {
+    return !this.isClosed && this.calls.size < this.peerCallsMax && this.lastCall < WINDOW_BYTES_MAX;
   }
 
   get hasOneCall(): boolean {
@@ -622,6 +629,8 @@ export class Connection implements FrameEvents, Reader {
       if (value < INITIAL_FRAME_BYTES_MAX || value > FRAME_BYTES_MAX)
         throw new ProtocolError(errorCode.protocolError, `invalid SETTINGS_MAX_FRAME_SIZE: ${value}`);
       this.limits.frameBytesMax = value;
+    } else if (id === setting.maxConcurrentStreams) {
+      this.peerCallsMax = value;
     } else if (id === setting.enablePush && value > 1) {
       throw new ProtocolError(errorCode.protocolError, `invalid SETTINGS_ENABLE_PUSH: ${value}`);
     }
@@ -643,6 +652,7 @@ export class Connection implements FrameEvents, Reader {
     refuseStream(stream, 'GOAWAY');
     if (payload.length < 8) throw new ProtocolError(errorCode.frameSizeError, 'truncated GOAWAY frame');
     if (this.role === 'server') return;
+    this.peerCallsMax = 0;
     const last = payload.readUInt32BE(0) & WINDOW_BYTES_MAX;
     for (const each of [...this.calls.keys()]) if (each > last) this.forget(each)?.events.onLost();
   }

@@ -54,7 +54,7 @@ import {
 import { checkReadParts, closeTypes, removeWatchesTypes } from './option-types';
 import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
 import { addPersistentWatch } from './persistent-watch';
-import { RecipeCalls, type RecipeTransport } from './recipe-calls';
+import { RecipeCalls } from './recipe-calls';
 import { RequestSender, noOptions, signalOf } from './request-sender';
 import { changed, created, deleted, done, found, listed, outcomesOf, read, stored } from './result-mappers';
 import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
@@ -110,9 +110,7 @@ export class GroveClient implements AsyncDisposable {
    */
   constructor(
     private readonly core: SessionCore,
-    private readonly streamOptions: Pick<HistoryConnection, 'endpoints' | 'credentials' | 'clientName'> & {
-      readonly recipeTransport?: RecipeTransport;
-    },
+    private readonly streamOptions: Pick<HistoryConnection, 'endpoints' | 'credentials' | 'clientName'>,
     transport: Pick<GrpcTransport, 'token'> = { token: null },
     ordered?: GroveClient,
   ) {
@@ -124,7 +122,7 @@ export class GroveClient implements AsyncDisposable {
     this.streamCalls =
       ordered?.streamCalls ?? new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite });
     this.history = ordered?.history ?? new GroveHistory(this.streamCalls);
-    this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core, streamOptions, streamOptions.recipeTransport);
+    this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core);
     this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }
 
@@ -522,6 +520,14 @@ export class GroveClient implements AsyncDisposable {
    */
   guardWrites(check: (path: string) => void): void {
     this.sender.checkWrite = check;
+  }
+
+  /**
+   * What the recipes need to know about the session, beyond its state.
+   * @internal
+   */
+  get session(): Pick<SessionCore, 'ending' | 'hasPendingWrites' | 'knownCause' | 'mayHaveExpired'> {
+    return this.core;
   }
 
   /**

@@ -14,12 +14,14 @@ import {
   CLUSTER_ID_METADATA,
   ErrorCode,
   ErrorTrailer,
+  GrpcStatus,
   decodeStatusDetails,
   errorCodeOf,
   type StatusDetails,
 } from '@grove/wire';
 import { clientNameHeader } from './client-name';
 import { hostnameOf, parseEndpoint } from './endpoints';
+import { TRANSIENT, finalErrors } from './failover';
 import { resolverOptions } from './grpc-resolver';
 import { ClusterMismatchError, type ExpectedCluster } from './session/cluster-mismatch-error';
 import type { Chroot } from './session/chroot';
@@ -34,6 +36,9 @@ export const KEEPALIVE_MS = 20_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
 /** The size of the HTTP/2 flow-control window. It is large enough for an entire server frame, whereas the default of 64 KiB is not. */
 export const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
+
+/** The gRPC status that only a client or a proxy produces. */
+const CANCELLED = 1;
 
 const channelOptions: ClientOptions = {
   'grpc.max_receive_message_length': RECEIVE_BYTES_MAX,
@@ -133,18 +138,39 @@ function stripErrorPrefix({ reason, path, message }: { readonly reason: string; 
   return message.startsWith(`${prefix}: `) ? message.slice(prefix.length + 2) : message;
 }
 
-export function statusDetailsOf(error: ServiceError): StatusDetails | null {
-  const attached = error.metadata instanceof Metadata ? error.metadata.get('grpc-status-details-bin')[0] : undefined;
-  return attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;
+/** The status of a failed call, from either gRPC implementation. */
+export interface CallStatus {
+  readonly code: number;
+  readonly message: string;
+  readonly details: StatusDetails | null;
+  /** Returns the value of a trailer, or an empty string. */
+  readonly trailer: (name: string) => string;
 }
 
-/** Converts a gRPC error, using the attached ErrorInfo if there is one and the gRPC status otherwise. */
+export function statusOf({ code, details: message, metadata }: ServiceError): CallStatus {
+  const first = (name: string): unknown => (metadata instanceof Metadata ? metadata.get(name)[0] : undefined);
+  const attached = first('grpc-status-details-bin');
+  const details = attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;
+  return { code, message, details, trailer: (name) => (first(name) as string | undefined) ?? '' };
+}
+
 export function toGroveError(error: ServiceError, path: string, target?: CallTarget): GroveError {
-  const details = statusDetailsOf(error);
+  return errorOfStatus(statusOf(error), path, target);
+}
+
+/** Converts a status, and adds the error to `finalErrors` if the replica has forbidden a retry. */
+export function errorOfStatus(status: CallStatus, path: string, target?: CallTarget): GroveError {
+  const error = convertStatus(status, path, target);
+  const isFinal = status.trailer(ErrorTrailer.name) !== '' && status.trailer(ErrorTrailer.retryAfterMs) === '';
+  if (isFinal && TRANSIENT.includes(error.code)) finalErrors.add(error);
+  return error;
+}
+
+/** Uses the attached ErrorInfo if there is one, and the gRPC status otherwise. */
+function convertStatus({ code: grpcCode, message, details, trailer }: CallStatus, path: string, target?: CallTarget): GroveError {
   if (details?.clusterId !== undefined && target !== undefined && target.cluster !== null) {
     return new ClusterMismatchError(target.cluster, { endpoint: target.endpoint, clusterId: details.clusterId });
   }
-  const trailer = (key: string): string => (error.metadata instanceof Metadata ? String(error.metadata.get(key)[0] ?? '') : '');
   const cause = trailer(ErrorTrailer.cause);
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
@@ -153,17 +179,17 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
     const detail = target?.chroot?.explain(code, reportedPath || path, message) ?? message;
     return new GroveError(code, reportedPath || path, detail, details.zxid, details.retryAfterMs, cause);
   }
-  switch (error.code) {
-    case grpcStatus.UNAVAILABLE:
-    case grpcStatus.CANCELLED:
-      return new GroveError(ErrorCode.CONNECTIONLOSS, path, reasonOf(error.details));
-    case grpcStatus.DEADLINE_EXCEEDED:
-      return new GroveError(ErrorCode.OPERATIONTIMEOUT, path, error.details);
-    case grpcStatus.UNIMPLEMENTED:
-      return new GroveError(ErrorCode.UNIMPLEMENTED, path, error.details, 0, 0, cause);
-    case grpcStatus.RESOURCE_EXHAUSTED:
-      return new GroveError(errorCodeOf(trailer(ErrorTrailer.name)) ?? ErrorCode.THROTTLEDOP, path, error.details);
+  switch (grpcCode) {
+    case GrpcStatus.UNAVAILABLE:
+    case CANCELLED:
+      return new GroveError(ErrorCode.CONNECTIONLOSS, path, reasonOf(message));
+    case GrpcStatus.DEADLINE_EXCEEDED:
+      return new GroveError(ErrorCode.OPERATIONTIMEOUT, path, message);
+    case GrpcStatus.UNIMPLEMENTED:
+      return new GroveError(ErrorCode.UNIMPLEMENTED, path, message, 0, 0, cause);
+    case GrpcStatus.RESOURCE_EXHAUSTED:
+      return new GroveError(errorCodeOf(trailer(ErrorTrailer.name)) ?? ErrorCode.THROTTLEDOP, path, message);
     default:
-      return new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `${grpcStatus[error.code] ?? error.code} ${error.details}`);
+      return new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `${grpcStatus[grpcCode] ?? grpcCode} ${message}`);
   }
 }

@@ -3,12 +3,13 @@ import { type HeaderField } from '@grove/http2';
 import { Metadata, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import { CLIENT_NAME_METADATA, CLUSTER_ID_METADATA } from '@grove/wire';
 import { clientNameHeader } from './client-name';
-import { asBuffer, identity, methods, openChannel, reasonOf, statusDetailsOf } from './grpc-channel';
+import { asBuffer, identity, methods, openChannel, reasonOf, statusOf, toGroveError } from './grpc-channel';
 import { HedgedConnection } from './hedged-connection';
 import { openKeepAliveConnection } from './keep-alive-connection';
 import type { ClientConnection, ClientTransport, ConnectionEvents } from './session';
-import { SessionStream, hostAndPort } from './session-stream';
+import { SessionStream, callMetadataOf, hostAndPort } from './session-stream';
 import { SocketMeter } from './socket-meter';
+import { pathOf } from './stubs';
 import { tlsSettingsOf } from './tls';
 
 /** An attempt does not wait for a slow lookup, because another endpoint may have an address. A later attempt uses the lookup's result. */
@@ -63,11 +64,9 @@ export class GrpcTransport implements ClientTransport {
    * uses a new channel, so that grpc-js's reconnect backoff never delays an attempt.
    */
   private openWithGrpcJs(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
-    const metadata = new Metadata();
-    for (const { name, value } of fields) metadata.set(name, value);
     const meter = new SocketMeter();
     const channel = openChannel(endpoint, this.credentials, meter);
-    const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadata, {});
+    const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadataOf(fields), {});
     let isClosed = false;
     const handleClose = (reason: string, foreignClusterId?: string): void => {
       if (isClosed) return;
@@ -80,12 +79,20 @@ export class GrpcTransport implements ClientTransport {
       if (!isClosed) events.onFrame(frame);
     });
     call.on('error', (error: Error & Partial<ServiceError>) =>
-      handleClose(reasonOf(error.details ?? error.message), statusDetailsOf(error as ServiceError)?.clusterId),
+      handleClose(reasonOf(error.details ?? error.message), statusOf(error as ServiceError).details?.clusterId),
     );
     call.on('end', () => handleClose('the stream ended'));
     return {
       send: (frame) => {
         if (!isClosed) call.write(asBuffer(frame));
+      },
+      call: (method, request, done) => {
+        const metadata = metadataOf(callMetadataOf(fields));
+        const unary = channel.makeUnaryRequest(pathOf(method), identity, identity, asBuffer(request), metadata, {}, (error, response) => {
+          meter.takeProgress();
+          done(error === null ? (response ?? null) : toGroveError(error, ''));
+        });
+        return () => unary.cancel();
       },
       takeProgress: () => meter.takeProgress(),
       close: () => {
@@ -98,4 +105,10 @@ export class GrpcTransport implements ClientTransport {
       },
     };
   }
+}
+
+function metadataOf(fields: readonly HeaderField[]): Metadata {
+  const metadata = new Metadata();
+  for (const { name, value } of fields) metadata.set(name, value);
+  return metadata;
 }

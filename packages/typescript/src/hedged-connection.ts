@@ -1,4 +1,5 @@
-import type { ClientConnection, ConnectionEvents } from './session';
+import type { MethodName } from '@grove/wire';
+import type { CallCallback, ClientConnection, ConnectionEvents } from './session';
 
 /** A connection that reports when its TCP handshake has completed. */
 export interface DialingConnection extends ClientConnection {
@@ -30,6 +31,10 @@ export class HedgedConnection implements ClientConnection {
   send(frame: Uint8Array): void {
     if (this.chosen === null) this.unsent.push(frame);
     else this.chosen.send(frame);
+  }
+
+  call(method: MethodName, request: Uint8Array, done: CallCallback): () => void {
+    return this.chosen?.call?.(method, request, done) ?? (() => undefined);
   }
 
   takeProgress(): boolean {

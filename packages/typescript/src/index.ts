@@ -57,6 +57,4 @@ export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RevokedCertifica
 export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryPoint, HistoryRange } from '@grove/wire';
 export type { PastZnode, RestoreAction, RestoreStep } from '@grove/wire';
 /** @internal */
-export type { RecipeFields, RecipeTransport } from './recipe-calls';
-/** @internal */
-export type { RecipeMethod, RecipeResponse } from '@grove/wire';
+export type { ServiceFields, ServiceMethod, ServiceResponse } from './recipe-calls';

@@ -1,88 +1,60 @@
-import type { ChannelCredentials } from '@grpc/grpc-js';
-import {
-  ErrorCode,
-  decodeMessage,
-  encodeMessage,
-  type Encodable,
-  type RecipeMethod,
-  type RecipeRequest,
-  type RecipeResponse,
-} from '@grove/wire';
+import { ErrorCode, decodeMessage, encodeMessage, type Encodable, type RecipeMethod, type RequestOf, type ResponseOf } from '@grove/wire';
+import { unlessAborted } from './abort-listeners';
 import { UNAVAILABLE, finalErrors } from './failover';
-import { ReplicaPool } from './replica-pool';
-import { GroveError, type SessionCore } from './session';
-import { callUnary } from './stub-calls';
-import { encodedStub } from './stubs';
+import { GroveError, type CallCallback, type SessionCore } from './session';
 
 /** The time limit of a first attempt, beyond its wait. It doubles with each failure, in case a large item needs longer. */
 const ATTEMPT_MS = 3_000;
 
 /** @internal */
-export type RecipeFields<Method extends RecipeMethod> = Encodable<RecipeRequest<Method>> & {
+export type ServiceMethod = RecipeMethod | 'Hold' | 'GetServerInfo';
+
+/** @internal */
+export type ServiceFields<Method extends ServiceMethod> = Encodable<RequestOf<Method>> & {
   readonly path: string;
   readonly waitMs?: number;
 };
 
-/**
- * Sends one encoded request to RecipeService. The simulator provides its own implementation.
- * @internal
- */
-export type RecipeTransport = (
-  endpoint: string,
-  method: RecipeMethod,
-  request: Uint8Array,
-  timeoutMs: number,
-  signal: AbortSignal,
-) => Promise<Uint8Array>;
+/** @internal */
+export type ServiceResponse<Method extends ServiceMethod> = ResponseOf<Method>;
 
 /**
- * Calls RecipeService as the client's session, on the replica to which the session is connected.
+ * Makes the recipes' unary calls as the client's session, on the session's connection.
  * @internal
  */
 export class RecipeCalls {
-  private readonly pool: ReplicaPool;
+  constructor(private readonly core: SessionCore) {}
 
-  constructor(
-    private readonly core: SessionCore,
-    private readonly options: { readonly credentials?: ChannelCredentials; readonly clientName?: string },
-    private readonly transport?: RecipeTransport,
-  ) {
-    this.pool = new ReplicaPool([], options.credentials);
-    core.onState(() => this.pool.close());
-  }
-
-  /** Returns null if the attempt was aborted or should be repeated. */
-  async attempt<Method extends RecipeMethod>(
+  /** Returns null if the attempt should be repeated. */
+  async attempt<Method extends ServiceMethod>(
     method: Method,
-    fields: RecipeFields<Method>,
+    fields: ServiceFields<Method>,
     failures: number,
     signal: AbortSignal,
-  ): Promise<RecipeResponse<Method> | null> {
-    const { endpoint, chroot, cluster, credentials, lastZxidSeen } = this.core;
+  ): Promise<ServiceResponse<Method> | null> {
+    const { core } = this;
+    const { chroot, credentials, lastZxidSeen } = core;
     const { path, waitMs = 0 } = fields;
-    if (endpoint === null) return null;
     if (credentials.sessionId === 0) throw new GroveError(ErrorCode.NOTREADONLY, path);
-    const call = { ...credentials, linearizable: false, minZxid: lastZxidSeen };
+    // A retry of Hold finds its node by the ID, so the zxid need only keep this attempt from arriving after the ID is forgotten.
+    const call = { ...credentials, minZxid: lastZxidSeen, zxidBeforeFirstAttempt: method === 'Hold' ? lastZxidSeen : 0 };
     const request = encodeMessage(`${method}Request`, { ...fields, path: chroot?.toServer(path) ?? path, call });
     const timeoutMs = waitMs + ATTEMPT_MS * 2 ** Math.min(failures, 5);
-    let bytes: Uint8Array;
-    try {
-      bytes = await (this.transport?.(endpoint, method, request, timeoutMs, signal) ??
-        callUnary(
-          { endpoint, chroot, cluster, path, signal, clientName: this.options.clientName, channel: this.pool.channelTo(endpoint) },
-          encodedStub(method, (response) => response),
-          request,
-          Date.now() + timeoutMs,
-        ));
-    } catch (error) {
-      if (signal.aborted) return null;
-      if (!(error instanceof GroveError)) throw error;
-      if (!UNAVAILABLE.includes(error.code) || error.code === ErrorCode.NOTREADONLY || finalErrors.has(error)) throw error;
-      this.pool.disconnect(endpoint);
-      return null;
+    let abandon: (() => void) | undefined;
+    const outcome = await unlessAborted(
+      signal,
+      () => new Promise<Parameters<CallCallback>[0]>((resolve) => (abandon = core.call(method, request, timeoutMs, resolve))),
+      () => abandon?.(),
+    );
+    if (outcome === null) return null;
+    if (outcome instanceof GroveError) {
+      const { code, detail, zxid, retryAfterMs, causeName } = outcome;
+      if (UNAVAILABLE.includes(code) && code !== ErrorCode.NOTREADONLY && !finalErrors.has(outcome)) return null;
+      const reportedPath = chroot === null ? outcome.path : (chroot.toClient(outcome.path) ?? '');
+      throw new GroveError(code, reportedPath || path, detail, zxid, retryAfterMs, causeName);
     }
-    const response = decodeMessage(`${method}Response`, bytes);
-    if (response === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, `${endpoint} sent a malformed response`);
+    const response = decodeMessage(`${method}Response`, outcome);
+    if (response === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, `${core.endpoint} sent a malformed response`);
     return chroot !== null && 'znode' in response ? { ...response, znode: chroot.toClient(response.znode) ?? '' } : response;
   }
 }

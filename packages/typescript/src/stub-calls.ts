@@ -11,7 +11,7 @@ import {
 } from '@grpc/grpc-js';
 import { ErrorCode, ErrorTrailer } from '@grove/wire';
 import { onAbort, unlessAborted } from './abort-listeners';
-import { TRANSIENT, UNAVAILABLE, finalErrors } from './failover';
+import { UNAVAILABLE } from './failover';
 import { metadataFor, toGroveError, type CallTarget } from './grpc-channel';
 import { GroveError } from './session/grove-error';
 
@@ -114,9 +114,7 @@ function failureOf<Request, Response>(error: ServiceError, replica: Replica, stu
   if (error.code === grpcStatus.INTERNAL) stub.definition.requestSerialize(request);
   const { endpoint, path = '', lostAs } = replica;
   const failure = toGroveError(error, path, replica);
-  const has = (trailer: string): boolean => error.metadata.get(trailer).length > 0;
-  if (has(ErrorTrailer.name) && !has(ErrorTrailer.retryAfterMs) && TRANSIENT.includes(failure.code)) finalErrors.add(failure);
-  if (lostAs === undefined || has(ErrorTrailer.name) || !UNAVAILABLE.includes(failure.code)) return failure;
+  if (lostAs === undefined || error.metadata.get(ErrorTrailer.name).length > 0 || !UNAVAILABLE.includes(failure.code)) return failure;
   return new GroveError(
     lostAs,
     path,

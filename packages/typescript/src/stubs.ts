@@ -44,6 +44,10 @@ export function encodedStub<Response>(method: MethodName, decode: (bytes: Uint8A
   return load(method, (bytes: Uint8Array) => bytes, decode);
 }
 
+export function pathOf(method: MethodName): string {
+  return `/${methods[method].service}/${method}`;
+}
+
 function load<Request, Response>(
   method: MethodName,
   encode: (request: Request) => Uint8Array,
@@ -52,7 +56,7 @@ function load<Request, Response>(
   const { service, responseStream } = methods[method];
   // The definition lacks the codecs that only a server needs.
   const definition = {
-    path: `/${service}/${method}`,
+    path: pathOf(method),
     requestStream: false,
     responseStream,
     requestSerialize: (request: Request) => asBuffer(encode(request)),

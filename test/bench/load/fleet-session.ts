@@ -24,14 +24,14 @@ const random = { next: Math.random };
 const builder = new SessionRequestBuilder();
 
 class Stream {
-  constructor(private readonly call: ByteCall) {}
+  constructor(private readonly stream: ByteCall) {}
 
   send(frame: Uint8Array): void {
-    this.call.sendMessage(frame);
+    this.stream.sendMessage(frame);
   }
 
   close(): void {
-    this.call.cancel();
+    this.stream.cancel();
   }
 }
 

@@ -123,8 +123,10 @@ test.each([1, 2])(
   async (permits) => {
     const path = `/permits-${permits}`;
     const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
+    const calls = jest.spyOn(grove.client.recipeCalls, 'attempt');
     const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });
-    await eventually(() => grove.client.checkWatches(permits === 1 ? (holds[0]?.znode ?? '') : path));
+    await eventually(() => calls.mock.calls.length > 1);
+    calls.mockRestore();
     await mechanisms.policy.revoke(path);
     for (const hold of holds) await hold.release();
     await mechanisms.policy.grant(path);

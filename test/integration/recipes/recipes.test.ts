@@ -118,7 +118,7 @@ describe('lock', () => {
   test('reports once that its create stays throttled, and keeps waiting', async () => {
     await using own = await connectRecipes({ endpoints: grove.endpoints });
     const error = new GroveError(ErrorCode.THROTTLEDOP, '/locks/throttled', 'the data has reached the memory limit', 0, 250);
-    const create = jest.spyOn(own.client.unordered, 'create').mockRejectedValue(error);
+    const create = jest.spyOn(own.client.recipeCalls, 'attempt').mockRejectedValue(error);
     const events: unknown[] = [];
     own.onEvent((event) => {
       events.push(event);
@@ -145,23 +145,21 @@ describe('lock', () => {
   });
 });
 
-test('a release wakes one waiter, not all', async () => {
+test('a waiter makes two calls, and a release costs one read of one waiter', async () => {
   const hold = await one.lock('/locks/herd');
+  const calls = jest.spyOn(other.client.recipeCalls, 'attempt');
   const waiting = times(20, () => other.lock('/locks/herd'));
   await untilQueued('/locks/herd', 21);
-  // After this round trip, the waiters have received the responses to their creates, and list the queue.
-  await other.client.sync();
-  await sleep(100);
-  const list = jest.spyOn(other.client.unordered, 'getChildrenPages');
+  await until('every waiter has made its second call', 5_000, () => calls.mock.calls.length === 2 * waiting.length);
+  const reads = jest.spyOn(other.client.unordered, 'getData');
   await hold.release();
   await Promise.race(waiting);
   await sleep(100);
-  expect(list).toHaveBeenCalledTimes(1);
+  expect([calls.mock.calls.length, reads.mock.calls.length]).toEqual([2 * waiting.length, 1]);
   for (const next of waiting) await (await next).release();
 });
 
-test('waiters get a lock in order without reading the whole queue, and one that leaves does not admit its successor', async () => {
-  const fullListings = jest.spyOn(one.client.unordered, 'children');
+test('waiters get a lock in order, and one that leaves does not admit its successor', async () => {
   const first = await one.lock('/line');
   const leaving = new AbortController();
   const order: number[] = [];
@@ -174,7 +172,55 @@ test('waiters get a lock in order without reading the whole queue, and one that 
   await first.release();
   await Promise.all(waiters);
   expect(order).toEqual(times(10, (n) => 4 * n));
-  expect(fullListings).not.toHaveBeenCalled();
+});
+
+test("a lock request does not overtake the client's earlier release or write", async () => {
+  for (let round = 0; round < 20; round++) {
+    const hold = await one.lock('/in-order', { timeoutMs: 0 });
+    void hold.release();
+  }
+  const written = one.client.put('/in-order-data', 'x'.repeat(500_000));
+  await using hold = await one.lock('/in-order');
+  expect(hold.token).toBeGreaterThan((await written).stat.mzxid);
+});
+
+describe('inside the function of a lock', () => {
+  type Lock = (grove: Recipes, path: string, work: () => unknown) => Promise<unknown>;
+  const locks = {
+    lock: (grove, path, work) => grove.lock(path, work),
+    readLock: (grove, path, work) => grove.readLock(path, work),
+    writeLock: (grove, path, work) => grove.writeLock(path, work),
+    elect: (grove, path, work) => grove.elect(path, work),
+    once: (grove, path, work) => grove.once(path, work),
+    'semaphore(1)': (grove, path, work) => grove.semaphore(path, 1, work),
+    'semaphore(2)': (grove, path, work) => grove.semaphore(path, 2, work),
+  } satisfies Record<string, Lock>;
+
+  test.each<[keyof typeof locks, keyof typeof locks, string]>([
+    ['lock', 'lock', 'not reentrant'],
+    ['readLock', 'writeLock', 'not reentrant'],
+    ['writeLock', 'readLock', 'not reentrant'],
+    ['elect', 'elect', 'not reentrant'],
+    ['once', 'once', 'not reentrant'],
+    ['semaphore(1)', 'semaphore(2)', 'not reentrant'],
+    ['semaphore(2)', 'lock', 'not reentrant'],
+    ['readLock', 'readLock', 'held'],
+    ['semaphore(2)', 'semaphore(2)', 'held'],
+  ])('%s, then %s below another lock: %s', async (outer, inner, expected) => {
+    const path = `/nested/${outer}-${inner}`;
+    const again = (): Promise<unknown> => locks[inner](one, path, () => 'held').catch(String);
+    expect(await locks[outer](one, path, () => one.lock('/nested/between', again))).toContain(expected);
+  });
+
+  test('a try reports that the lock is busy, and a request after the release succeeds', async () => {
+    await one
+      .lock('/nested/released', async (hold) => {
+        await expect(one.lock(hold.path, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
+        await hold.release();
+        await (await one.lock(hold.path)).release();
+      })
+      .catch((error: unknown) => expect(error).toMatchObject({ lost: 'released' }));
+  });
 });
 
 test('a reader waits for a writer that is many readers ahead of it', async () => {
@@ -242,8 +288,30 @@ test('P12: every kind of hold reports its loss after a pause, before any timer h
   await until('everything is held', 10_000, () => signals.filter(({ aborted }) => !aborted).length === calls.length);
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, sessionTimeoutMs);
   expect(signals.map(({ aborted }) => aborted)).toEqual(calls.map(() => true));
+  expect(signals.map(({ reason }) => String(reason))).toEqual(calls.map((): unknown => expect.stringMatching(/stalled for \d\.\d s/)));
+  await expect(own.client.put('/paused/data', '')).rejects.toMatchObject({ code: ErrorCode.LOCKEXPIRED });
   resigning.abort();
   await ended;
+});
+
+test('calls that are made after a long pause wait for the new session, in their order', async () => {
+  await using own = await connectRecipes({ endpoints: grove.endpoints, sessionTimeoutMs: 1_000 });
+  const { sessionId } = own.client;
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_500);
+  const data = Buffer.from('a');
+  const stopping = new AbortController();
+  const calls = Promise.all([
+    own.client.create('/thawed', data),
+    own.client.put('/thawed', 'withdrawn', { signal: stopping.signal }).catch(String),
+    own.client.getData('/thawed').then(({ text }) => text),
+    Array.fromAsync(own.client.children('/thawed')),
+    own.client.history.info(),
+    own.counter('/thawed-count').add(),
+  ]);
+  data.fill('b');
+  stopping.abort(new Error('stop'));
+  expect(await calls).toMatchObject([{ path: '/thawed' }, 'Error: stop', 'a', [], {}, 1]);
+  expect(own.client.sessionId).not.toBe(sessionId);
 });
 
 test('a waiter, a leader and a registration continue after the program has closed their session', async () => {

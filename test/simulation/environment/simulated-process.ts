@@ -1,16 +1,16 @@
 import {
-  ErrorCode,
   GroveClient,
   GroveError,
   SessionCore,
   defaultSessionOptions,
+  type CallCallback,
+  type ClientConnection,
   type ConnectionEvents,
-  type RecipeTransport,
 } from '@grove/typescript';
 import type { Caller, EngineApi } from '@grove/engine';
-import type { RecipeService, Result } from '@grove/recipes';
+import { holdRequestOf, type RecipeService, type Result } from '@grove/recipes';
 import { Recipes, Sessions } from '@grove/typescript/recipes';
-import { encodeMessage, decodeMessage } from '@grove/wire';
+import { decodeMessage, encodeMessage, recipeMethods, type MethodName, type RequestOf } from '@grove/wire';
 import { ClientLink } from './client-link';
 import { ClientRoutes } from './client-routes';
 import type { ClientService } from './client-services';
@@ -26,6 +26,12 @@ export interface RecipeCluster extends SimulatedCluster {
 
 /** The replica's side of a unary call. */
 type Serve<T> = (engine: EngineApi, done: (response: T) => void) => { cancel(): void } | undefined;
+
+function decoded<Method extends MethodName>(method: Method, bytes: Uint8Array): RequestOf<Method> {
+  const request: RequestOf<Method> | null = decodeMessage(`${method}Request`, bytes);
+  if (request === null) throw new Error(`the client sent a malformed ${method}Request`);
+  return request;
+}
 
 /** A client process that runs the real recipes code, including its promises, in simulated time. */
 export class SimulatedProcess implements EventOwner {
@@ -86,10 +92,10 @@ export class SimulatedProcess implements EventOwner {
       resolve(null);
       deliver(process, () => served?.cancel());
     };
-    const timer = loop.queue.after(timeoutMs, this, Phase.timer, abandon);
+    const timer = timeoutMs === Infinity ? null : loop.queue.after(timeoutMs, this, Phase.timer, abandon);
     const respond = (response: T): void =>
       deliver(this, () => {
-        timer.cancelled = true;
+        if (timer !== null) timer.cancelled = true;
         resolve(response);
       });
     signal?.addEventListener('abort', abandon);
@@ -101,17 +107,24 @@ export class SimulatedProcess implements EventOwner {
     return promise;
   }
 
-  private readonly callRecipeService: RecipeTransport = async (endpoint, method, bytes, timeoutMs, signal) => {
-    const { cluster, caller } = this;
-    const request = decodeMessage(`${method}Request`, bytes);
-    if (request === null) throw new Error(`the client sent a malformed ${method}Request`);
-    const serve: Serve<Result<object>> = (engine, done) =>
-      cluster.serviceOf(engine).call(method, request, { credentials: [], caller }, done);
-    const result = await this.call(cluster.replica(Number(endpoint)), serve, timeoutMs, signal);
-    if (result === null) throw new GroveError(ErrorCode.OPERATIONTIMEOUT, '');
-    if (!result.ok) throw new GroveError(result.code, '', result.message, 0, result.retryAfterMs);
-    return encodeMessage(`${method}Response`, result.value);
-  };
+  /** The client limits the time of the call. */
+  private callRecipeService(replica: SimulatedReplica, method: MethodName, bytes: Uint8Array, done: CallCallback): () => void {
+    const auth = { credentials: [], caller: this.caller };
+    const recipeMethod = recipeMethods.find((each) => each === method);
+    const serve: Serve<Result<object>> = (engine, reply) => {
+      const service = this.cluster.serviceOf(engine);
+      if (recipeMethod !== undefined) return service.call(recipeMethod, decoded(recipeMethod, bytes), auth, reply);
+      if (method === 'Hold') return service.hold(holdRequestOf(decoded(method, bytes)), auth, reply);
+      throw new Error(`${method} is not simulated`);
+    };
+    const cancellation = new AbortController();
+    void this.call(replica, serve, Infinity, cancellation.signal).then((result) => {
+      if (result === null) done(null);
+      else if (result.ok) done(encodeMessage(`${method}Response`, result.value));
+      else done(new GroveError(result.code, '', result.message, 0, result.retryAfterMs));
+    });
+    return () => cancellation.abort();
+  }
 
   private open(sessionTimeoutMs: number): Promise<GroveClient> {
     const { cluster } = this;
@@ -136,7 +149,7 @@ export class SimulatedProcess implements EventOwner {
       const stop = core.onState((state) => {
         if (state !== 'CONNECTED') return;
         stop();
-        const client = new GroveClient(core, { endpoints: [], recipeTransport: this.callRecipeService });
+        const client = new GroveClient(core, { endpoints: [] });
         if (cluster.neverSuspends) {
           for (const view of [client, client.unordered])
             Object.defineProperty(view, 'state', { get: () => (core.state === 'SUSPENDED' ? 'CONNECTED' : core.state) });
@@ -147,12 +160,13 @@ export class SimulatedProcess implements EventOwner {
     });
   }
 
-  private link(replica: SimulatedReplica, events: ConnectionEvents): ClientLink {
+  private link(replica: SimulatedReplica, events: ConnectionEvents): ClientConnection {
     const { loop, random, plan } = this.cluster;
     const service: ClientService = (engine, sink) => engine.openStream(sink, this.caller);
     const link = new ClientLink(loop.queue, random, this, replica, plan.network.delayMsMax, service, events);
     this.replicaId = replica.id;
     this.links.push(link);
-    return link;
+    const call: ClientConnection['call'] = (...values) => this.callRecipeService(replica, ...values);
+    return Object.assign(link, { call });
   }
 }

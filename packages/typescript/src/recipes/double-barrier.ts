@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { checkFunction } from '../index';
-import { Hold } from './hold';
+import { acceptGrant, type Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
-import { WAIT_MS, callService, giveUp, untilHeld } from './service-calls';
+import { WAIT_MS, callAndCatchUp, callService, giveUp, untilHeld } from './service-calls';
 import type { Sessions } from './sessions';
 import { Deadline, whileAlive, type WaitOptions } from './waiting';
-import { checkedPath, createContainers } from './znodes';
+import { checkedPath, ensureChroot } from './znodes';
 
 /**
  * Starts `work` once `members` participants have arrived, and resolves once all of them have finished. A participant that crashes counts as
@@ -23,14 +23,14 @@ export async function doubleBarrier<T>(
   if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
   const deadline = new Deadline(path, options, sessions.draining);
   const { membership, id, group } = await keepWaiting(sessions, deadline, async (client) => {
-    await whileAlive(client, deadline.signal, createContainers(sessions, client, '/'));
+    if (client.chroot !== '/') await whileAlive(client, deadline.signal, ensureChroot(sessions, client));
     const id = randomUUID();
-    const entered = await untilHeld(
+    return untilHeld(
       deadline,
       (waitMs) => callService(sessions, client, 'EnterBarrier', { path, id, members, waitMs, acl: sessions.acl }, deadline.signal),
-      () => giveUp(sessions, () => callService(sessions, client, 'LeaveBarrier', { path, id })),
+      async (grant) => ({ id, group: grant.group, membership: await acceptGrant(sessions, client, path, grant, deadline.signal) }),
+      () => void giveUp(sessions, () => callService(sessions, client, 'LeaveBarrier', { path, id })),
     );
-    return entered && { id, group: entered.group, membership: new Hold(sessions, client, path, entered.znode, entered.token) };
   }).finally(() => deadline.end());
   let result: T;
   try {
@@ -42,7 +42,7 @@ export async function doubleBarrier<T>(
   // Restart the timeout, so that the time spent in `work` does not count against it.
   const leaving = new Deadline(path, options, undefined, { isEstablished: true });
   await keepWaiting(sessions, leaving, async (client) => {
-    const { remaining } = await callService(sessions, client, 'LeaveBarrier', { path, id, group, waitMs: WAIT_MS }, leaving.signal);
+    const { remaining } = await callAndCatchUp(sessions, client, 'LeaveBarrier', { path, id, group, waitMs: WAIT_MS }, leaving.signal);
     return remaining === 0 || null;
   }).finally(() => leaving.end());
   return result;

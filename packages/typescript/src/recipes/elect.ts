@@ -1,7 +1,6 @@
 import { ErrorCode, checkFunction, withAccessors, type DataAccessors } from '../index';
-import { LockQueue } from '@grove/recipes/lock-rules';
-import { acquire, listChildNames, type HoldOptions } from './acquire';
-import { electionLock } from './lock-types';
+import { parseLockNode } from '@grove/recipes/lock-rules';
+import { acquire, electionLock, type HoldOptions } from './acquire';
 import { hasCode } from './errors';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
@@ -52,13 +51,21 @@ export async function leaderOf(sessions: Sessions, path: string): Promise<Leader
   const client = await sessions.client();
   await client.sync();
   for (;;) {
-    const first = new LockQueue(await listChildNames(client, path)).nodes.find(({ kind }) => kind !== 'instance');
-    if (first === undefined) return null;
+    let first: string | undefined;
     try {
-      const { data, stat } = await client.getData(`${path}/${first.name}`);
-      return withAccessors({ data, token: stat.czxid }, `${path}/${first.name}`);
+      // The oldest child comes last.
+      for await (const { name } of client.children(path)) if (isCandidate(name)) first = `${path}/${name}`;
+      if (first === undefined) return null;
+      const { data, stat } = await client.getData(first);
+      return withAccessors({ data, token: stat.czxid }, first);
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
+      if (first === undefined) return null;
     }
   }
+}
+
+/** Returns true if a child of an election's path takes part in it. The oldest such child is the leader. */
+export function isCandidate(name: string): boolean {
+  return (parseLockNode(name)?.kind ?? 'instance') !== 'instance';
 }

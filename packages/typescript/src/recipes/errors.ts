@@ -68,8 +68,15 @@ export function closedError(): GroveError {
 /** Returns the error for a hold whose session is closing or has ended. */
 export function sessionOverError(path: string, client: GroveClient, isClosing = client.closing.aborted): HoldLostError {
   if (isClosing) return new HoldLostError(path, 'session over', `${CLIENT_CLOSED}, so another client may hold the lock`);
+  const cause = client.state === 'EXPIRED' ? (client.session.ending?.message ?? '') : '';
+  if (cause !== '') return new HoldLostError(path, 'session over', `${cause}, so another client may hold the lock`);
   if (client.state !== 'AUTH_FAILED') return new HoldLostError(path, 'session over');
   return new HoldLostError(path, 'session over', "the session's credentials are no longer valid, so another client may hold the lock");
+}
+
+/** Returns the error for a hold whose session is unconfirmed. */
+export function inDoubtError(path: string, { session: { knownCause } }: GroveClient): HoldLostError {
+  return new HoldLostError(path, 'in doubt', knownCause === null ? undefined : `${knownCause}, so another client may acquire the lock`);
 }
 
 export function hasCode(error: unknown, ...codes: readonly number[]): boolean {

@@ -1,10 +1,30 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import type { GroveClient } from '../index';
 import { boundedWait } from './bounded-call';
-import { HoldLostError, sessionOverError, type LossReason } from './errors';
-import { isSessionEnded, type Sessions } from './sessions';
-import { readAndWatch, type WaitOptions } from './waiting';
-import { afterThrottling, remove } from './znodes';
+import { HoldLostError, inDoubtError, sessionOverError, type LossReason } from './errors';
+import { isSessionEnded, isSessionValid, waitForZxid, type Sessions } from './sessions';
+import { readAndWatch, untilConfirmed, whileAlive, type WaitOptions } from './waiting';
+import { remove, retryThrottled } from './znodes';
+
+/**
+ * The fields of a Hold request that select the kind of lock.
+ * @internal
+ */
+export interface LockType {
+  readonly kind: 'exclusive' | 'read' | 'write' | 'semaphore';
+  readonly permits?: number;
+  readonly election?: boolean;
+}
+
+interface Grant {
+  readonly znode: string;
+  readonly token: number;
+  readonly zxid: number;
+}
+
+/** The holds whose functions have started the running code, directly or through other asynchronous calls. */
+const enclosing = new AsyncLocalStorage<readonly Hold[]>();
 
 /**
  * A lock, semaphore permit or leadership that this process holds. It is held until `release` is called, its `await using` block exits, or
@@ -40,6 +60,9 @@ export class Hold implements AsyncDisposable {
      * lower than the highest it has seen.
      */
     readonly token: number,
+    /** Resolves if the lock node is deleted or becomes unreadable. */
+    nodeLoss: Promise<LossReason>,
+    private readonly type?: LockType,
   ) {
     this.stopCounting = sessions.holds.add(client);
     this.signal = this.withLiveAbortCheck(this.controller.signal);
@@ -55,7 +78,7 @@ export class Hold implements AsyncDisposable {
       sessions.recalling.removeEventListener('abort', check);
     };
     this.checkSession();
-    void this.watchDeletion();
+    void nodeLoss.then((reason) => this.lose(reason));
   }
 
   /** True while the lock is held. Once the lock is lost or released, this never becomes true again. */
@@ -79,7 +102,19 @@ export class Hold implements AsyncDisposable {
    * @internal
    */
   run<T>(work: () => Promise<T> | T): Promise<T> {
-    return this.sessions.tasks.track(new Promise<T>((resolve) => resolve(work())));
+    const holds = [...(enclosing.getStore() ?? []).filter(({ removal }) => removal === null), ...(this.type ? [this] : [])];
+    return this.sessions.tasks.track(new Promise<T>((resolve) => resolve(enclosing.run(holds, work))));
+  }
+
+  /**
+   * Returns the kinds of the unreleased locks on `path` inside whose functions the caller runs.
+   * @internal
+   */
+  static enclosing(sessions: Sessions, path: string): LockType[] {
+    const holds = enclosing.getStore() ?? [];
+    return holds
+      .filter((hold) => hold.sessions === sessions && hold.path === path && hold.removal === null)
+      .flatMap(({ type }) => type ?? []);
   }
 
   /**
@@ -127,7 +162,7 @@ export class Hold implements AsyncDisposable {
 
   private checkSession(): void {
     const { state } = this.client;
-    const isValid = state === 'CONNECTED' || state === 'CONNECTING';
+    const isValid = isSessionValid(state);
     // This includes a recalled hold, whose work may write for as long as the lock is valid.
     if (!isValid) this.blockWrites();
     // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before the client
@@ -154,25 +189,53 @@ export class Hold implements AsyncDisposable {
     if (reason === 'deleted' || reason === 'access revoked') this.blockWrites();
     if (this.isLost) return;
     this.isLost = true;
-    this.controller.abort(
-      reason === 'session over' ? sessionOverError(this.path, this.client, this.isClosing) : new HoldLostError(this.path, reason),
-    );
+    const { path, client } = this;
+    if (reason === 'session over') this.controller.abort(sessionOverError(path, client, this.isClosing));
+    else this.controller.abort(reason === 'in doubt' ? inDoubtError(path, client) : new HoldLostError(path, reason));
   }
+}
 
-  /** Detects deletion of the lock node by an operator or another client while the session is alive. */
-  private async watchDeletion(): Promise<void> {
-    try {
-      while (!this.isLost) {
-        const read = await readAndWatch(this.client, this.znode, () => this.lose('access revoked')).catch((error: unknown) =>
-          afterThrottling(this.sessions, error),
-        );
-        const isReplaced = (read?.node?.stat.czxid ?? this.token) !== this.token;
-        if (isReplaced || (await read?.changed) === 'deleted') this.lose('deleted');
-      }
-    } catch {
-      // Stop watching, because the lock node is unreadable or the session has ended. The session state listener still detects the loss of
-      // the session.
+/** Returns the hold for a response with the state HELD. The session's reads and caches then show the previous holder's writes (P12). */
+export async function acceptGrant(
+  sessions: Sessions,
+  client: GroveClient,
+  path: string,
+  grant: Grant,
+  signal: AbortSignal,
+  type?: LockType,
+): Promise<Hold> {
+  const firstRead: PromiseWithResolvers<void> = Promise.withResolvers();
+  const nodeLoss = Promise.withResolvers<LossReason>();
+  void watchLockNode(sessions, client, grant, firstRead.resolve, nodeLoss.resolve);
+  await whileAlive(client, signal, firstRead.promise);
+  // The responses may predate a long pause of this process.
+  while (!isSessionValid(client.state))
+    await whileAlive(
+      client,
+      signal,
+      untilConfirmed(client).then(() => waitForZxid(client, grant.zxid)),
+    );
+  return new Hold(sessions, client, path, grant.znode, grant.token, nodeLoss.promise, type);
+}
+
+/** Detects deletion of the lock node by an operator or another client while the session is alive. */
+async function watchLockNode(
+  sessions: Sessions,
+  client: GroveClient,
+  { znode, token, zxid }: Grant,
+  onRead: () => void,
+  onLoss: (reason: LossReason) => void,
+): Promise<void> {
+  try {
+    for (;;) {
+      const { node, changed } = await retryThrottled(sessions, () => readAndWatch(client, znode, () => onLoss('access revoked'), zxid));
+      onRead();
+      if (node?.stat.czxid !== token || (await changed) === 'deleted') break;
     }
+    onLoss('deleted');
+  } catch {
+    // The lock node is unreadable, or the session has ended, which the hold detects itself. Even a denied read has waited for the zxid.
+    onRead();
   }
 }
 

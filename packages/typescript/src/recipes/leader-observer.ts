@@ -1,7 +1,6 @@
 import { checkFunction, withAccessors } from '../index';
-import { parseLockNode } from '@grove/recipes/lock-rules';
 import { Cache } from './cache';
-import type { Leader } from './elect';
+import { isCandidate, type Leader } from './elect';
 import type { Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 import { checkedPath, nameOf } from './znodes';
@@ -27,7 +26,7 @@ export class LeaderObserver implements AsyncDisposable {
   /** The leader, or null if there is none. While the cluster is unreachable, this is the last known leader. */
   get leader(): Leader | null {
     const { contents, path } = this.cache;
-    const first = contents.childrenByAge(path).find((znode) => (parseLockNode(nameOf(znode.path))?.kind ?? 'instance') !== 'instance');
+    const first = contents.childrenByAge(path).find((znode) => isCandidate(nameOf(znode.path)));
     return first === undefined ? null : withAccessors({ data: first.data, token: first.czxid }, first.path);
   }
 

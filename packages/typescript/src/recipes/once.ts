@@ -1,7 +1,6 @@
 import { ErrorCode, checkFunction, checkOptions } from '../index';
 import { acquire, holdTypes, type HoldOptions } from './acquire';
 import { textOf } from './cached-znodes';
-import { exclusiveLock } from './lock-types';
 import { endsSession, hasCode } from './errors';
 import { withHold, type Hold } from './hold';
 import type { Sessions } from './sessions';
@@ -25,7 +24,7 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
   try {
     const known = await abortable(deadline.signal, resultInAnySession(sessions, path, deadline.signal));
     if (known !== null) return known.value as T;
-    acquired = await acquire(sessions, path, exclusiveLock, { ...options, signal: deadline.signal });
+    acquired = await acquire(sessions, path, { kind: 'exclusive' }, { ...options, signal: deadline.signal });
   } finally {
     deadline.end();
   }

@@ -1,6 +1,6 @@
 import type { GroveClient } from '../index';
-import { HoldLostError, sessionOverError } from './errors';
-import { isSessionEnded, type Sessions } from './sessions';
+import { inDoubtError, sessionOverError } from './errors';
+import { isSessionEnded, isSessionValid, type Sessions } from './sessions';
 import { Deadline, abortable, type WaitOptions } from './waiting';
 
 /** Cancels the waits of one queue call when the caller's signal is aborted, the timeout elapses or `close()` is called. */
@@ -35,8 +35,8 @@ export class QueueCall {
     const lost = new AbortController();
     const check = (): void => {
       const { state } = client;
-      if (!this.signal.aborted || state === 'CONNECTED' || state === 'CONNECTING') return;
-      lost.abort(isSessionEnded(state) ? sessionOverError(path, client) : new HoldLostError(path, 'in doubt'));
+      if (!this.signal.aborted || isSessionValid(state)) return;
+      lost.abort(isSessionEnded(state) ? sessionOverError(path, client) : inDoubtError(path, client));
     };
     const stopListening = client.onState(check);
     this.signal.addEventListener('abort', check);

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { ErrorCode, decodeJson, type DataInput, type GroveClient } from '../index';
 import { textOf } from './cached-znodes';
 import { HoldLostError, endsSession, hasCode, sessionOverError } from './errors';
-import { Hold } from './hold';
+import { acceptGrant, type Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
 import { QueueCall } from './queue-call';
 import { checkPutOptions, checkTakeArguments, type PutOptions, type TakeOptions } from './queue-options';
-import { callService, giveUp, untilHeld } from './service-calls';
+import { callAndCatchUp, callService, giveUp, untilHeld } from './service-calls';
 import { waitForZxid, type Sessions } from './sessions';
 import { waitOptionsOf, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, nameOf } from './znodes';
@@ -150,17 +150,18 @@ export class Queue {
 
   private claim({ deadline, signal }: QueueCall): Promise<Claim> {
     const { sessions, path } = this;
-    return keepWaiting(sessions, deadline, async (client) => {
+    return keepWaiting(sessions, deadline, (client) => {
       const id = randomUUID();
-      const response = await untilHeld(
+      return untilHeld(
         deadline,
         (waitMs) => callService(sessions, client, 'TakeItem', { path, id, waitMs, acl: sessions.acl }, signal),
-        () => giveUp(sessions, () => callService(sessions, client, 'ReleaseItem', { path, id })),
+        async (grant) => {
+          const { item, znode, token, data, attempt } = grant;
+          const hold = await acceptGrant(sessions, client, `${this.entries}/${nameOf(znode)}`, grant, signal);
+          return { client, hold, taken: new TakenItem(data, hold, attempt), key: { path, id, token, item } };
+        },
+        () => void giveUp(sessions, () => callService(sessions, client, 'ReleaseItem', { path, id })),
       );
-      if (response === null) return null;
-      const { item, znode, token, data, attempt } = response;
-      const hold = new Hold(sessions, client, `${this.entries}/${nameOf(znode)}`, znode, token);
-      return { client, hold, taken: new TakenItem(data, hold, attempt), key: { path, id, token, item } };
     });
   }
 
@@ -169,7 +170,7 @@ export class Queue {
     try {
       // The completion must not overtake writes that the handler has not awaited.
       await waitForZxid(client, 0);
-      await callService(this.sessions, client, 'CompleteItem', key);
+      await callAndCatchUp(this.sessions, client, 'CompleteItem', key);
       hold.forget();
     } catch (error) {
       await this.release(claim, options);
@@ -180,7 +181,7 @@ export class Queue {
 
   private async release({ client, hold, key }: Claim, { retryDelayMs = 100, maxRetryDelayMs = 60_000 }: TakeOptions): Promise<void> {
     const request = { ...key, retryDelayMs: Math.ceil(retryDelayMs), maxRetryDelayMs: Math.ceil(maxRetryDelayMs) };
-    await giveUp(this.sessions, () => waitForZxid(client, 0).then(() => callService(this.sessions, client, 'ReleaseItem', request)));
+    await giveUp(this.sessions, () => waitForZxid(client, 0).then(() => callAndCatchUp(this.sessions, client, 'ReleaseItem', request)));
     hold.forget();
   }
 }

@@ -1,15 +1,14 @@
 import type { DataInput, GroveClient, SessionState, StateListener } from '../index';
-import { acquire, type HoldOptions } from './acquire';
+import { acquire, electionLock, type HoldOptions } from './acquire';
 import { Barrier } from './barrier';
 import { boundedCall, boundedStart } from './bounded-call';
 import { Cache } from './cache';
 import { checkedCloseOptions, type RecipesCloseOptions } from './close-options';
-import { electionLock, exclusiveLock, readLockType, semaphoreLock, writeLockType, type LockType } from './lock-types';
 import { Counter } from './counter';
 import { Discovery } from './discover';
 import { doubleBarrier } from './double-barrier';
 import { elect, leaderOf, type Leader } from './elect';
-import { withHold, type Hold } from './hold';
+import { withHold, type Hold, type LockType } from './hold';
 import { LeaderObserver } from './leader-observer';
 import { once } from './once';
 import { Queue } from './queue';
@@ -41,10 +40,10 @@ export class Recipes implements AsyncDisposable {
   /**
    * The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. Its listeners and
    * `addWatch` watches end with its session; `onState` and `cache` outlast it. Its writes fail with LOCKEXPIRED while a lost
-   * lock is unreleased.
+   * lock is unreleased. If the session may have expired, for example after a freeze, new calls wait for its confirmation or replacement.
    */
   get client(): GroveClient {
-    return this.sessions.latest;
+    return this.sessions.forApplication;
   }
 
   /** The state of the current session. */
@@ -86,12 +85,13 @@ export class Recipes implements AsyncDisposable {
    * reentrant.
    * @throws {@link HoldLostError} if the lock is lost before `work` finishes.
    * @throws {@link WaitTimeoutError} if the lock is not acquired within `timeoutMs`.
+   * @throws {@link GroveError} BADARGUMENTS if the call is made inside the `work` of a lock that it would wait for.
    */
   lock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
   /** Acquires an exclusive lock and returns a {@link Hold}, which the caller must release. */
   lock(path: string, options?: HoldOptions): Promise<Hold>;
   lock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, exclusiveLock, work, options);
+    return this.hold(path, { kind: 'exclusive' }, work, options);
   }
 
   /** Like {@link Recipes.lock}, but shared with other readers. Waits for writers that are ahead in the queue. */
@@ -99,7 +99,7 @@ export class Recipes implements AsyncDisposable {
   /** Acquires a read lock and returns a {@link Hold}, which the caller must release. */
   readLock(path: string, options?: HoldOptions): Promise<Hold>;
   readLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, readLockType, work, options);
+    return this.hold(path, { kind: 'read' }, work, options);
   }
 
   /** Like {@link Recipes.lock}, for the write side of a read-write lock. Waits for earlier readers and writers, and blocks later ones. */
@@ -107,7 +107,7 @@ export class Recipes implements AsyncDisposable {
   /** Acquires a write lock and returns a {@link Hold}, which the caller must release. */
   writeLock(path: string, options?: HoldOptions): Promise<Hold>;
   writeLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, writeLockType, work, options);
+    return this.hold(path, { kind: 'write' }, work, options);
   }
 
   /**
@@ -121,7 +121,7 @@ export class Recipes implements AsyncDisposable {
   semaphore<T>(path: string, permits: number, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     if (!Number.isInteger(permits) || permits < 1 || permits > 2 ** 31 - 1)
       return Promise.reject(new RangeError(`permits must be a positive 32-bit integer, not ${JSON.stringify(permits)}`));
-    return this.hold(path, semaphoreLock(permits), work, options);
+    return this.hold(path, { kind: 'semaphore', permits }, work, options);
   }
 
   /**
@@ -238,14 +238,14 @@ export class Recipes implements AsyncDisposable {
 
   private hold<T>(
     path: string,
-    rule: LockType,
+    type: LockType,
     work: Work<T> | HoldOptions | undefined,
     options: HoldOptions | undefined,
   ): Promise<T | Hold> {
     if (typeof work !== 'function' && (options !== undefined || (work !== undefined && typeof work !== 'object'))) {
       return Promise.reject(new TypeError(`invalid arguments for ${path}: pass the work function first, then the options`));
     }
-    if (typeof work !== 'function') return acquire(this.sessions, path, rule, work);
-    return withHold(acquire(this.sessions, path, rule, options), work);
+    if (typeof work !== 'function') return acquire(this.sessions, path, type, work);
+    return withHold(acquire(this.sessions, path, type, options), work);
   }
 }

@@ -12,6 +12,7 @@ import {
 import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';
+import { DeferredCalls } from './deferred-calls';
 import { OpenCalls } from './open-calls';
 import { OpenHolds } from './open-holds';
 
@@ -58,6 +59,11 @@ export function isSessionEnded(state: SessionState): boolean {
   return state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED';
 }
 
+/** Returns true if the session's locks are valid in this state. */
+export function isSessionValid(state: SessionState): boolean {
+  return state === 'CONNECTED' || state === 'CONNECTING';
+}
+
 /**
  * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous session saw, and no
  * write of the previous session takes effect after the new one is in use.
@@ -65,6 +71,9 @@ export function isSessionEnded(state: SessionState): boolean {
  */
 export class Sessions {
   private opening: Promise<GroveClient> | null = null;
+  private deferred: DeferredCalls | null = null;
+  /** True if an attempt to replace the current session has failed. Its calls then fail instead of waiting. */
+  private hasRenewalFailed = false;
   isClosed = false;
   private readonly closing = new AbortController();
   private readonly closeRequest = new AbortController();
@@ -115,19 +124,41 @@ export class Sessions {
     return this.current;
   }
 
+  /** The most recent client, for the application's own calls. */
+  get forApplication(): GroveClient {
+    return this.deferral()?.client ?? this.current;
+  }
+
+  /** Returns where new calls must wait because the session may have expired, or null. */
+  private deferral(): DeferredCalls | null {
+    const { current } = this;
+    if (this.deferred !== null || !current.session.mayHaveExpired) return this.deferred;
+    if (this.hasRenewalFailed || this.draining.aborted || current.closing.aborted) return null;
+    return (this.deferred ??= new DeferredCalls(current, (path) => this.checkWrite(path)));
+  }
+
+  private resumeCalls(): void {
+    const { deferred } = this;
+    this.deferred = null;
+    deferred?.resume(this.current);
+  }
+
   /**
    * Returns a client whose session is not known to have ended, opening a new session if necessary. Its reads are unordered, because
    * the recipes share the session with each other and with the application, whose writes must not make them fail.
    */
   client(): Promise<GroveClient> {
     if (this.isClosed) return Promise.reject(closedError());
-    if (!isSessionEnded(this.current.state)) return Promise.resolve(this.current.unordered);
+    if (!isSessionEnded(this.current.state))
+      return this.deferral()?.resumed.then(() => this.client()) ?? Promise.resolve(this.current.unordered);
     this.opening ??= this.renew().finally(() => (this.opening = null));
     return this.opening;
   }
 
   /** Like `client`, for a write that a recipe makes for the application, such as `Counter.add`. Read through its `unordered`. */
   async writer(path: string): Promise<GroveClient> {
+    // After a pause, this makes the holds notice their loss.
+    this.deferral();
     this.checkWrite(path);
     await this.client();
     return this.current;
@@ -167,6 +198,7 @@ export class Sessions {
 
   async close({ waitForHoldersMs = 0, signal }: RecipesCloseOptions = {}): Promise<void> {
     this.closeRequest.abort(closedError());
+    this.resumeCalls();
     if (waitForHoldersMs > 0 && signal?.aborted !== true) await this.untilReleased(waitForHoldersMs, signal);
     this.recall.abort();
     // Closing the session admits the next holders, so it must wait for the tasks however long they take. The caller need not, and may be
@@ -192,7 +224,10 @@ export class Sessions {
   private follow(client: GroveClient): void {
     client.guardWrites((path) => this.checkWrite(path));
     const stop = client.onState((state) => {
-      if (client === this.current) this.reportState(state);
+      if (client === this.current) {
+        if (state !== 'SUSPENDED' && (state !== 'EXPIRED' || client.closing.aborted)) this.resumeCalls();
+        this.reportState(state);
+      }
       if (!isSessionEnded(state)) return;
       stop();
       if (!client.closing.aborted) void this.replace(client);
@@ -265,12 +300,18 @@ export class Sessions {
         if (previous.hasAbandonedWrites) await this.supersede(client, previous);
         if (isSessionEnded(client.state)) continue;
         this.current = client;
+        this.hasRenewalFailed = false;
         this.follow(client);
+        this.resumeCalls();
         this.reportState(client.state);
         this.notify({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
         return client.unordered;
       } catch (error) {
-        if (client !== this.current) void client?.close();
+        if (client !== this.current) {
+          void client?.close();
+          this.hasRenewalFailed = true;
+          this.resumeCalls();
+        }
         if (this.isClosed || !endsSession(error)) throw error;
       }
       await this.sleep(delayMs);

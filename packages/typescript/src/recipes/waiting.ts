@@ -102,18 +102,14 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   return abortable(signal, Promise.race([promise, end])).finally(stop);
 }
 
-/** Resolves once the leader has confirmed that the session is alive, or once the session has ended. */
+/** Resolves once the session becomes CONNECTED. */
 export function untilConfirmed(client: GroveClient): Promise<void> {
   return new Promise((resolve) => {
     const stop = client.onState((state) => {
-      if (state !== 'CONNECTED' && !isSessionEnded(state)) return;
+      if (state !== 'CONNECTED') return;
       stop();
       resolve();
     });
-    if (client.state === 'CONNECTED' || isSessionEnded(client.state)) {
-      stop();
-      resolve();
-    }
   });
 }
 
@@ -131,7 +127,7 @@ export interface WatchedRead {
  * Reads a znode and sets a watch on it. This uses `getData`, because `exists` would leave a watch behind if the znode has already been
  * deleted. `onDenied` is called if the session loses READ permission on the znode.
  */
-export async function readAndWatch(client: GroveClient, path: string, onDenied?: () => void): Promise<WatchedRead> {
+export async function readAndWatch(client: GroveClient, path: string, onDenied?: () => void, minZxid = 0): Promise<WatchedRead> {
   const { promise: changed, resolve: resolveChanged } = Promise.withResolvers<WatchEventType>();
   const change = (type: WatchEventType): void => {
     stop();
@@ -139,7 +135,7 @@ export async function readAndWatch(client: GroveClient, path: string, onDenied?:
   };
   const stop = afterAccessChange(client, path, () => change('dataChanged'), onDenied);
   try {
-    return { node: await client.getData(path, { watch: ({ type }) => change(type) }), changed };
+    return { node: await client.getData(path, { minZxid, watch: ({ type }) => change(type) }), changed };
   } catch (error) {
     stop();
     if (!hasCode(error, ErrorCode.NONODE)) throw error;

@@ -1,4 +1,5 @@
-import { ErrorCode, type CreateOptions, type DataInput, type GroveClient, type GroveError, type Stat } from '../index';
+import { ErrorCode, GroveError, type CreateOptions, type DataInput, type GroveClient, type ReadOptions, type Stat } from '../index';
+import { abortable } from './abortable';
 import { endsSession, hasCode } from './errors';
 import { REFUSED_RETRY_MS, type Sessions } from './sessions';
 
@@ -10,31 +11,18 @@ export interface Created {
   readonly stat: Stat;
 }
 
-/** Waits for the retry delay of a THROTTLEDOP. Rethrows any other error. */
-export function afterThrottling(sessions: Sessions, error: unknown): Promise<void> {
-  if (!isThrottled(error)) throw error;
-  return sessions.sleep(retryDelayMs(error));
-}
-
-function isThrottled(error: unknown): error is GroveError {
-  return hasCode(error, ErrorCode.THROTTLEDOP);
-}
-
-function retryDelayMs({ retryAfterMs }: GroveError): number {
-  return Math.max(10, retryAfterMs);
-}
-
 /** Retries `operation` for as long as it fails with THROTTLEDOP. Reports the cause once, unless the delay is brief. */
-export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
+export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   for (let delayedMs = 0; ;) {
     try {
       return await operation();
     } catch (error) {
-      if (isThrottled(error) && delayedMs < REFUSED_RETRY_MS) {
-        delayedMs += retryDelayMs(error);
-        if (delayedMs >= REFUSED_RETRY_MS) sessions.notify({ type: 'failed', path: error.path, error });
-      }
-      await afterThrottling(sessions, error);
+      if (!(error instanceof GroveError && error.code === ErrorCode.THROTTLEDOP)) throw error;
+      const delayMs = Math.max(10, error.retryAfterMs);
+      if (delayedMs < REFUSED_RETRY_MS && (delayedMs += delayMs) >= REFUSED_RETRY_MS)
+        sessions.notify({ type: 'failed', path: error.path, error });
+      const delay = sessions.sleep(delayMs);
+      await (signal === undefined ? delay : abortable(signal, delay));
     }
   }
 }
@@ -73,9 +61,25 @@ export async function createContainers(sessions: Sessions, client: GroveClient, 
   if (path !== '/') await create(path, true);
 }
 
-async function isChrootMissing(client: GroveClient): Promise<boolean> {
+/** The last check of each session's chroot. It is valid until its watch fires. */
+const chrootChecks = new WeakMap<GroveClient, Promise<void>>();
+
+/** Creates a missing chroot, which RecipeService would create as a container. Usually sends no request. */
+export function ensureChroot(sessions: Sessions, client: GroveClient): Promise<void> {
+  return chrootChecks.getOrInsertComputed(client, async () => {
+    const watch = (): void => void chrootChecks.delete(client);
+    try {
+      if (await retryThrottled(sessions, () => isChrootMissing(client, { watch }))) await createContainers(sessions, client, '/');
+    } catch (error) {
+      watch();
+      throw error;
+    }
+  });
+}
+
+async function isChrootMissing(client: GroveClient, options?: ReadOptions): Promise<boolean> {
   try {
-    return (await client.unordered.exists('/')) === null;
+    return (await client.unordered.exists('/', options)) === null;
   } catch (error) {
     if (hasCode(error, ErrorCode.NOAUTH)) return false;
     throw error;

@@ -1,5 +1,6 @@
+import type { MethodName } from '@grove/wire';
 import { PingTracker } from './ping-tracker';
-import type { ClientConnection } from './ports';
+import type { CallCallback, ClientClock, ClientConnection } from './ports';
 import { operationBytesMax } from './request-size';
 
 /** One connection to a replica, from dialing until it is dropped. */
@@ -19,6 +20,8 @@ export class ConnectionAttempt {
   /** The maximum size of an encoded operation that this replica accepts. */
   operationBytesMax = operationBytesMax();
   readonly pings: PingTracker;
+  /** For each open unary call, the function that abandons it. */
+  readonly calls = new Set<() => void>();
   private hasResponded = false;
 
   constructor(
@@ -29,6 +32,26 @@ export class ConnectionAttempt {
     readonly limitMs: number,
   ) {
     this.pings = new PingTracker(startedAtMs);
+  }
+
+  /** Makes a unary call, and returns a function that abandons it. `done` receives null after that, the timeout or `close`. */
+  call(clock: ClientClock, method: MethodName, request: Uint8Array, timeoutMs: number, done: CallCallback): () => void {
+    const finish: CallCallback = (outcome) => {
+      if (!this.calls.delete(abandon)) return;
+      clock.clearTimer(timer);
+      if (outcome === null) cancel?.();
+      done(outcome);
+    };
+    const abandon = (): void => finish(null);
+    const timer = clock.setTimer(timeoutMs, abandon);
+    const cancel = this.connection.call?.(method, request, finish);
+    this.calls.add(abandon);
+    return abandon;
+  }
+
+  close(): void {
+    this.connection.close();
+    for (const abandon of this.calls) abandon();
   }
 
   /** Returns `limitMs`, but at most `silentMsMax` until the replica has sent something, which a frozen one never does. */

@@ -38,7 +38,8 @@ export interface ConnectionMonitorDeps {
 /** Applies the failover rules (test/clients/conformance/failover-rules.md): sends pings, keeps the session confirmed, and drops a faulty connection. */
 export class ConnectionMonitor {
   private tickTimer: TimerHandle | null = null;
-  private tickDueMs = 0;
+  private tickDueMs = Infinity;
+  private stall = { durationMs: 0, endedAtMs: 0 };
   private isStopped = false;
   private renewers: readonly SessionRenewer[] = NO_RENEWERS;
   /** One renewer for each endpoint while a holder's confirmation is old. Unlike `renewers`, they never cut an attempt short. */
@@ -59,7 +60,21 @@ export class ConnectionMonitor {
   }
 
   private get isInUse(): boolean {
-    return !this.deps.watches.isEmpty || this.deps.pending.inFlight > 0;
+    return !this.deps.watches.isEmpty || this.deps.pending.inFlight > 0 || (this.deps.attempt()?.calls.size ?? 0) > 0;
+  }
+
+  /** How long this process was stalled, if that explains why the session is unconfirmed, and otherwise 0. */
+  get stalledMs(): number {
+    this.noteStall(this.clock.nowMs());
+    const { durationMs, endedAtMs } = this.stall;
+    return this.deps.confirmation.isNewerThan(endedAtMs) ? 0 : durationMs;
+  }
+
+  /** Records an overdue tick. After a shorter stall, the cluster still has time to confirm the session. */
+  private noteStall(nowMs: number): void {
+    const durationMs = nowMs - this.tickDueMs;
+    const { timeoutMs } = this.deps.confirmation;
+    if (!this.isStopped && timeoutMs > 0 && durationMs >= timeoutMs / 4) this.stall = { durationMs, endedAtMs: nowMs };
   }
 
   /** After a late tick, waits a full interval, so that the connection can send and receive before it is checked again. */
@@ -69,6 +84,7 @@ export class ConnectionMonitor {
     const attempt = this.deps.attempt();
     if (this.tickTimer !== null) clock.clearTimer(this.tickTimer);
     const nowMs = clock.nowMs();
+    this.noteStall(nowMs);
     const timeoutMs = this.deps.confirmation.timeoutMs > 0 ? this.deps.confirmation.timeoutMs : 4_000;
     let delayMs = Math.min(500, Math.max(50, timeoutMs / 12));
     if (!wasLate && attempt?.isStarted === true) {
@@ -91,6 +107,7 @@ export class ConnectionMonitor {
   }
 
   stop(): void {
+    this.noteStall(this.clock.nowMs());
     this.isStopped = true;
     if (this.tickTimer !== null) this.clock.clearTimer(this.tickTimer);
     this.tickTimer = null;

@@ -7,7 +7,7 @@ export { PendingRequest } from './pending-requests';
 export type { Answer, RequestCallback } from './pending-requests';
 export type { ResponseHandler } from './delivery-order';
 export type { PersistentListener, SessionWatchEvent, WatchListener } from './watch-registry';
-export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
+export type { CallCallback, ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 export { Chroot } from './chroot';
 export { ClusterMismatchError } from './cluster-mismatch-error';
 export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';

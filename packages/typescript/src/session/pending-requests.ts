@@ -201,6 +201,10 @@ export class PendingRequests {
     return this.sentBytes;
   }
 
+  get hasWrites(): boolean {
+    return this.list.findLast((request) => request?.isWrite === true) !== undefined;
+  }
+
   push(request: PendingRequest): void {
     this.list.push(request);
   }

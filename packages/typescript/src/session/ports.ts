@@ -1,4 +1,6 @@
 /** The I/O interfaces of the session logic. The simulator and tests provide their own implementations. */
+import type { MethodName } from '@grove/wire';
+import type { GroveError } from './grove-error';
 
 /**
  * An opaque handle returned by `setTimer`.
@@ -34,6 +36,12 @@ export interface ClientRandom {
 }
 
 /**
+ * Receives the encoded response of a unary call, its error with the cluster's paths, or null if the call was lost.
+ * @internal
+ */
+export type CallCallback = (outcome: Uint8Array | GroveError | null) => void;
+
+/**
  * A Session stream to one replica.
  * @internal
  */
@@ -45,6 +53,8 @@ export interface ClientConnection {
    * control credit for a large request.
    */
   takeProgress?(): boolean;
+  /** Makes a unary call on the stream's connection. Returns a function that cancels the call. Never calls `done` synchronously. */
+  call?(method: MethodName, request: Uint8Array, done: CallCallback): () => void;
   /** Closes the stream. No further events are delivered. */
   close(): void;
 }

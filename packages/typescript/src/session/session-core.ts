@@ -7,6 +7,7 @@ import {
   isKnownEvent,
   type AnswerView,
   type KnownEvent,
+  type MethodName,
   type MultiPart,
   type Operation,
   type OperationType,
@@ -31,7 +32,7 @@ import { ForeignStreak } from './foreign-streak';
 import { guard, throwLater } from './listener-errors';
 import { OvertakenReads } from './overtaken-reads';
 import { Answer, CallbackRequest, PendingRequests, type PendingRequest, type RequestCallback } from './pending-requests';
-import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
+import type { CallCallback, ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { ReadOnlyLogins } from './read-only-logins';
 import { operationBytesMax } from './request-size';
 import { RequestWriter } from './request-writer';
@@ -113,6 +114,7 @@ export class SessionCore implements SessionResponseVisitor {
   private closeRequested = false;
   /** True once the session has requested an ephemeral znode. Deletions are not tracked, because other clients can make them too. */
   private mayOwnZnodes = false;
+  private isClosedByOperator = false;
   private end: { readonly code: number; readonly message: string; readonly cause: string } | null = null;
 
   constructor(
@@ -228,6 +230,24 @@ export class SessionCore implements SessionResponseVisitor {
     return this.lastFailure;
   }
 
+  get hasPendingWrites(): boolean {
+    return this.pending.hasWrites;
+  }
+
+  /** True if the session has expired, or the leader has not confirmed it for its whole timeout. */
+  get mayHaveExpired(): boolean {
+    const { state } = this;
+    return state === 'EXPIRED' || (state === 'SUSPENDED' && this.confirmation.mayHaveExpired(this.ports.clock.nowMs()));
+  }
+
+  /** Why the session is unconfirmed or has expired, if the cluster is not at fault; otherwise null. */
+  get knownCause(): string | null {
+    if (this.isClosedByOperator) return 'the session was closed by an operator';
+    const { stalledMs } = this.monitor;
+    if (stalledMs === 0) return null;
+    return `this process stalled for ${(stalledMs / 1_000).toFixed(1)} s (a blocked event loop, or a freeze) and could not renew its session`;
+  }
+
   onState(listener: StateListener): () => void {
     return this.notifier.subscribe(listener);
   }
@@ -264,6 +284,18 @@ export class SessionCore implements SessionResponseVisitor {
     }
     this.pending.push(request);
     this.scheduleFlush();
+  }
+
+  /**
+   * Makes a unary call on the session's connection, so that the failover rules cover it. Returns a function that abandons the call. `done`
+   * receives null if the session is not connected, moves or ends. The call is not ordered with the requests.
+   */
+  call(method: MethodName, request: Uint8Array, timeoutMs: number, done: CallCallback): () => void {
+    // The recipes' calls create ephemeral znodes.
+    this.mayOwnZnodes = true;
+    if (this.attempt?.isStarted === true) return this.attempt.call(this.ports.clock, method, request, timeoutMs, done);
+    done(null);
+    return () => undefined;
   }
 
   /** Called after a request has become `isWithdrawn`, so that it does not stay queued while the cluster is down. */
@@ -377,7 +409,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.lastFailure = reason;
     this.attempt = null;
     if (this.sessionId !== 0 && !isForeign && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
-    attempt.connection.close();
+    attempt.close();
     this.monitor.onDisconnected(attempt);
     this.writer.rewind();
     if (this.end !== null) return;
@@ -626,12 +658,13 @@ export class SessionCore implements SessionResponseVisitor {
     const attempt = this.attempt;
     if (attempt === null) return;
     const reason = [errorName(code), message].filter((part) => part !== '').join(': ');
+    this.isClosedByOperator ||= cause === 'SESSION_CLOSING';
     switch (code) {
       case ErrorCode.SESSIONEXPIRED:
         // If the client has not opened a session yet, there is no session to lose, so try another replica.
         if (this.sessionId === 0) break;
         if (this.closeRequested) this.finish('CLOSED', code, CLOSED_MESSAGE);
-        else this.finish('EXPIRED', code, message);
+        else this.finish('EXPIRED', code, this.knownCause ?? (attempt.isStarted ? message : 'the session was closed or has expired'));
         return;
       case ErrorCode.AUTHFAILED:
         this.finish('AUTH_FAILED', code, message, cause);
@@ -676,7 +709,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.monitor.stop();
     const attempt = this.attempt;
     this.attempt = null;
-    attempt?.connection.close();
+    attempt?.close();
     const watches = this.watches.clear();
     this.accessListeners.clear();
     this.notifier.setState(state);

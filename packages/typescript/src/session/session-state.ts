@@ -40,6 +40,10 @@ export class Confirmation {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs < this.timeoutMs / 6;
   }
 
+  isNewerThan(atMs: number): boolean {
+    return this.confirmedAtMs !== null && this.confirmedAtMs >= atMs;
+  }
+
   isSuspended(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs * (2 / 3);
   }
