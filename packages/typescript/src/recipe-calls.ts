@@ -2,6 +2,7 @@ import { ErrorCode, decodeMessage, encodeMessage, type Encodable, type RecipeMet
 import { unlessAborted } from './abort-listeners';
 import { UNAVAILABLE, finalErrors } from './failover';
 import { GroveError, type CallCallback, type SessionCore } from './session';
+import type { SessionAuth } from './session-auth';
 
 /** The time limit of a first attempt, beyond its wait. It doubles with each failure, in case a large item needs longer. */
 const ATTEMPT_MS = 3_000;
@@ -23,7 +24,10 @@ export type ServiceResponse<Method extends ServiceMethod> = ResponseOf<Method>;
  * @internal
  */
 export class RecipeCalls {
-  constructor(private readonly core: SessionCore) {}
+  constructor(
+    private readonly core: SessionCore,
+    private readonly auth: SessionAuth,
+  ) {}
 
   /** Returns null if the attempt should be repeated. */
   async attempt<Method extends ServiceMethod>(
@@ -36,8 +40,13 @@ export class RecipeCalls {
     const { chroot, credentials, lastZxidSeen } = core;
     const { path, waitMs = 0 } = fields;
     if (credentials.sessionId === 0) throw new GroveError(ErrorCode.NOTREADONLY, path);
+    const { forHold } = this.auth;
     // A retry of Hold finds its node by the ID, so the zxid need only keep this attempt from arriving after the ID is forgotten.
-    const call = { ...credentials, minZxid: lastZxidSeen, zxidBeforeFirstAttempt: method === 'Hold' ? lastZxidSeen : 0 };
+    const call = {
+      ...credentials,
+      minZxid: lastZxidSeen,
+      ...(method === 'Hold' && { credentials: forHold, zxidBeforeFirstAttempt: lastZxidSeen }),
+    };
     const request = encodeMessage(`${method}Request`, { ...fields, path: chroot?.toServer(path) ?? path, call });
     const timeoutMs = waitMs + ATTEMPT_MS * 2 ** Math.min(failures, 5);
     let abandon: (() => void) | undefined;
@@ -50,6 +59,8 @@ export class RecipeCalls {
     if (outcome instanceof GroveError) {
       const { code, detail, zxid, retryAfterMs, causeName } = outcome;
       if (UNAVAILABLE.includes(code) && code !== ErrorCode.NOTREADONLY && !finalErrors.has(outcome)) return null;
+      // The token may have expired during the wait, after the session has renewed it.
+      if (code === ErrorCode.AUTHFAILED && forHold !== this.auth.forHold) return null;
       const reportedPath = chroot === null ? outcome.path : (chroot.toClient(outcome.path) ?? '');
       throw new GroveError(code, reportedPath || path, detail, zxid, retryAfterMs, causeName);
     }

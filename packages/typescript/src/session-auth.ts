@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, type Credential } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
 import { credentialBytes, type AbortOptions, type Auth, type AuthOptions, type PasswordSource, type TokenSource } from './client-options';
 import type { GrpcTransport } from './grpc-transport';
@@ -12,6 +12,8 @@ export class SessionAuth {
    * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
    */
   readonly accepted: Auth[] = [];
+  /** The credentials that a Hold call must repeat, because it takes only passwords from its session. The array is replaced on a change. */
+  forHold: readonly Credential[] = [];
   private stopRenewal: (() => void) | null = null;
 
   constructor(
@@ -36,7 +38,11 @@ export class SessionAuth {
   private send({ scheme, credential }: AuthOptions, options = noOptions, onAuthenticated: () => void = () => undefined): Promise<void> {
     return this.sender.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', options, {
       of: () => {
-        this.core.readOnlyLogins.onAccepted({ scheme, credential: credentialBytes(credential) }, this.core.state === 'CONNECTED_READ_ONLY');
+        const accepted = { scheme, credential: credentialBytes(credential) };
+        this.core.readOnlyLogins.onAccepted(accepted, this.core.state === 'CONNECTED_READ_ONLY');
+        const isReplaced = (old: Credential): boolean =>
+          old.scheme === scheme && (scheme === 'bearer' || old.credential.join() === accepted.credential.join());
+        if (scheme !== 'password') this.forHold = [...this.forHold.filter((old) => !isReplaced(old)), accepted];
         onAuthenticated();
       },
     });
