@@ -1,4 +1,5 @@
-import { connect } from '@grove/typescript';
+import { connect, openAcl, ownAcl } from '@grove/typescript';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { Driver } from '../../clients/conformance/driver';
 import { driverPrograms, type DriverProgram } from '../../clients/conformance/driver-programs';
 import type { Scenarios } from '../../clients/conformance/scenario';
@@ -57,6 +58,25 @@ test('P12 `grove rm -r` protects a lock that a replica of the latest release doe
     const removal = await grove(released.main.endpoints(), 'rm', '-r', '/app');
     expect(removal).toMatchObject({ code: 1, err: expect.stringContaining(`${path} is a live lock node`) as unknown });
     expect(await released.admin.exists(path)).not.toBeNull();
+  } finally {
+    await released.close();
+  }
+});
+
+test('a replica of the latest release grants a private lock, but none whose options it would ignore', async () => {
+  const released = await startReleased();
+  try {
+    const options = { endpoints: released.main.endpoints(), auth: [{ scheme: 'digest', credential: 'ann:secret' }] };
+    await using plain = await connectRecipes(options);
+    await using withAcl = await connectRecipes({ ...options, acl: openAcl });
+    for (const lock of [() => plain.lock('/a', { naming: 'kazoo' }), () => withAcl.lock('/a')])
+      await expect(lock()).rejects.toThrow(/UNIMPLEMENTED.*requires level 9.*grove member raise/);
+    expect(await plain.client.exists('/a')).toBeNull();
+    await plain.client.create('/private', '', { acl: ownAcl });
+    await using hold = await plain.lock('/private');
+    await expect(plain.lock('/private', { timeoutMs: 20 })).rejects.toThrow('timed out');
+    await hold.release();
+    expect(await plain.lock('/private', () => 'free', { timeoutMs: 0 })).toBe('free');
   } finally {
     await released.close();
   }

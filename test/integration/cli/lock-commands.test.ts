@@ -84,6 +84,18 @@ test.each([
   });
 });
 
+test.each([
+  [['lock'], ['elect'], 1, /not reentrant/],
+  [['lock'], ['lock', '--wait', '0'], 75, /could not acquire/],
+  [['lock', '--shared'], ['lock', '--shared'], 0, /^$/],
+])('under grove %j, grove %j on the same path exits with %i', async (outer, inner, code, message) => {
+  await withReplica(async (cluster) => {
+    const nested = [process.execPath, GROVE, '--endpoints', cluster.endpoints().join(), ...inner, '/nested', '--', 'true'];
+    const result = await grove(cluster, ...outer, '/nested', '--', ...nested).ended;
+    expect(result).toMatchObject({ code, err: expect.stringMatching(message) as string });
+  });
+});
+
 test('a semaphore rejects --naming kazoo', async () => {
   await withReplica(async (cluster) => {
     const result = await grove(cluster, 'lock', '/named', '--naming', 'kazoo', '--permits', '2', '--', 'echo', 'ran').ended;

@@ -69,10 +69,12 @@ export async function acquire(
   }
 }
 
-/** Returns true if one holder is enough to make the other wait. */
-export function conflicts(one: LockType, other: LockType): boolean {
-  const isShared = ({ kind, permits = 1 }: LockType): boolean => kind === 'read' || permits > 1;
-  return one.kind !== other.kind || !isShared(one) || !isShared(other);
+/**
+ * Returns true if a lock of one type is enough to make the other wait.
+ * @internal
+ */
+export function conflicts(...types: readonly { readonly kind: string; readonly permits?: number }[]): boolean {
+  return types.some(({ kind, permits = 1 }) => kind !== types[0]?.kind || (kind !== 'read' && permits === 1));
 }
 
 /** Waits with one ID, and so with at most one lock node. Returns null if the ID is lost. */

@@ -3,7 +3,7 @@ import { ErrorCode, GroveError, brandError, type GroveClient } from '../index';
 /**
  * The reason why a lock, permit, leadership or queue item is no longer held.
  *
- * - `in doubt`: the session was not confirmed for two thirds of its timeout.
+ * - `in doubt`: the session was not confirmed for two thirds of its timeout, because of the cluster, a stall of this process or an operator.
  * - `session over`: the session expired or was closed.
  * - `deleted`: another client deleted the lock node.
  * - `access revoked`: the session can no longer read the lock node.

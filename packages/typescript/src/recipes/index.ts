@@ -1,3 +1,4 @@
+export { conflicts } from './acquire';
 export type { HoldOptions } from './acquire';
 export type { Barrier } from './barrier';
 export type { Cache } from './cache';

@@ -37,6 +37,7 @@ Processes and signals:
 const lockHelp = `
 Waiters acquire the lock in FIFO order. If the holder crashes, the next waiter acquires the lock after the
 holder's session expires (10 seconds). Shared holders can run together, but never with an exclusive holder.
+Locks are not reentrant: if COMMAND runs grove lock for a lock that it would wait for, that call fails.
 ${commandHelp}
 
 Exit codes: the exit code of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within

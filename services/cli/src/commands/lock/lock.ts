@@ -1,6 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode } from '@grove/typescript';
+import { parseLockNode, type LockNode } from '@grove/recipes/lock-rules';
+import { ErrorCode, GroveError } from '@grove/typescript';
 import type { Hold, HoldOptions, Recipes } from '@grove/typescript/recipes';
 import { firstConnectionMs, type Context } from '../../client/context';
 import { CliError, formatError, hasCode, usageError } from '../../errors/cli-error';
@@ -36,6 +37,7 @@ const EX_TEMPFAIL = 75;
 const QUIET_MS = 500;
 const POLL_INTERVAL_MS = 2_000;
 
+type LockType = Pick<LockNode, 'kind' | 'permits'>;
 type Acquire = (grove: Recipes, options: HoldOptions, isRejoining: boolean) => Promise<Hold>;
 
 export function lock(context: Context, path: string, command: readonly string[], options: LockOptions): Promise<number> {
@@ -43,15 +45,22 @@ export function lock(context: Context, path: string, command: readonly string[],
   if (shared === true && permits !== undefined) throw usageError('--shared and --permits cannot be used together');
   if (options.naming === 'kazoo' && permits !== undefined)
     throw usageError("--naming kazoo cannot be used with --permits, because a semaphore cannot share a path with kazoo's Semaphore");
-  return holdAndRun(context, path, command, options, { isOnce: true, isService: false }, (grove, waiting) => {
+  const type: LockType = { kind: permits !== undefined ? 'semaphore' : shared === true ? 'read' : 'exclusive', permits: permits ?? 1 };
+  return holdAndRun(context, path, command, options, { type, isOnce: true, isService: false }, (grove, waiting) => {
     if (permits !== undefined) return grove.semaphore(path, permits, waiting);
     return shared === true ? grove.readLock(path, waiting) : grove.lock(path, waiting);
   });
 }
 
 export function elect(context: Context, path: string, command: readonly string[], options: ElectOptions): Promise<number> {
-  return holdAndRun(context, path, command, options, { isOnce: options.once === true, isService: true }, (grove, waiting, isRejoining) =>
-    grove.campaign(path, waiting, isRejoining),
+  const type: LockType = { kind: 'exclusive', permits: 1 };
+  return holdAndRun(
+    context,
+    path,
+    command,
+    options,
+    { type, isOnce: options.once === true, isService: true },
+    (grove, waiting, isRejoining) => grove.campaign(path, waiting, isRejoining),
   );
 }
 
@@ -60,7 +69,7 @@ async function holdAndRun(
   path: string,
   command: readonly string[],
   { wait, name, naming }: WaitingOptions,
-  { isOnce, isService }: { readonly isOnce: boolean; readonly isService: boolean },
+  { type, isOnce, isService }: { readonly type: LockType; readonly isOnce: boolean; readonly isService: boolean },
   acquire: Acquire,
 ): Promise<number> {
   if (checkPath(path) === '/') throw usageError('the root cannot be used as a lock; specify a path such as /locks/report');
@@ -80,6 +89,7 @@ async function holdAndRun(
     ...(wait !== undefined && { timeoutMs: Math.round(Math.max(0, wait - spentSeconds) * 1000) }),
   };
   try {
+    if (wait !== 0) await refuseReentry(context, grove, path, type, stopping.signal);
     for (let isRejoining = false; ; isRejoining = true) {
       const hold = await withProgress(context, grove, path, acquire(grove, waiting, isRejoining));
       // Check for cancellation again, because Ctrl-C may have arrived just as the lock was acquired.
@@ -107,6 +117,16 @@ async function holdAndRun(
     // Closing the session releases the lock. If no replica is reachable, the session expires instead.
     await closeRecipes(grove);
   }
+}
+
+/** Fails if this command was started under a lock that it would wait for. That lock is released only after this command has exited. */
+async function refuseReentry({ environment }: Context, grove: Recipes, path: string, type: LockType, signal: AbortSignal): Promise<void> {
+  const znode = environment['GROVE_LOCK_ZNODE'] ?? '';
+  const held = environment['GROVE_LOCK_PATH'] === path ? parseLockNode(znode) : null;
+  const { conflicts } = await recipesPackage();
+  if (held === null || !conflicts(held, type) || (await grove.client.exists(znode, { signal })) === null) return;
+  const cause = 'this command runs under the same lock, which is not reentrant';
+  throw new GroveError(ErrorCode.BADARGUMENTS, path, `${cause}; to wait for it from a daemon, unset GROVE_LOCK_ZNODE`);
 }
 
 /**
