@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { credentials, loadPackageDefinition, status, type Client, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import { connectRecipes } from '@grove/typescript/recipes';
 import { repositoryRoot } from '../../cluster/repository';
+import { tuningEnvironment } from '../../cluster/tuning';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
@@ -85,3 +87,21 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
     for (const stub of stubs) stub.close();
   });
 }, 120_000);
+
+test("the TypeScript recipes lock with grpc-js credentials, and with more waiters than a connection's limit on calls", async () => {
+  const env = tuningEnvironment({ client: { connectionStreamsMax: 5 } });
+  await withCluster({ name: 'recipe-connections', replicas: 1, env }, async (cluster) => {
+    await using custom = await connectRecipes({ endpoints: cluster.endpoints(), credentials: credentials.createInsecure() });
+    await using limited = await connectRecipes({ endpoints: cluster.endpoints() });
+    await custom.client.create('/ephemeral', '', { ephemeral: true });
+    await expect(custom.lock('/ephemeral/a')).rejects.toMatchObject({ name: 'NOCHILDRENFOREPHEMERALS', path: '/ephemeral/a' });
+    const first = await custom.lock('/lock');
+    const calls = jest.spyOn(limited.client.recipeCalls, 'attempt');
+    const waiters = Array.from({ length: 12 }, () => limited.lock('/lock', () => 'held'));
+    const waitingIds = (): Set<unknown> => new Set(calls.mock.calls.flatMap(([, fields]) => ('token' in fields ? fields.id : [])));
+    await until('every waiter is in a long call', 20_000, () => waitingIds().size === waiters.length);
+    expect(await limited.lock('/other', () => 'held', { timeoutMs: 20_000 })).toBe('held');
+    await first.release();
+    expect(await Promise.all(waiters)).toEqual(waiters.map(() => 'held'));
+  });
+}, 90_000);

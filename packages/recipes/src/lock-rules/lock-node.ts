@@ -3,11 +3,6 @@
  */
 export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore' | 'instance';
 
-/**
- * Whose convention the name of a lock node follows. Grove waits for the nodes of both libraries, but each library waits only for its own.
- */
-export type LockNaming = 'curator' | 'kazoo';
-
 /** An ephemeral sequential child of a lock path, created by Grove, Curator or kazoo. */
 export interface LockNode {
   readonly name: string;
@@ -63,12 +58,6 @@ export function nameTag(kind: LockKind, permits: number, { election = false, kaz
   if (kind === 'semaphore') return `permits-${permits}-`;
   if (kazooNaming && kind !== 'instance') return KAZOO_TAGS[kind];
   return kind === 'exclusive' && election ? ELECTION_TAG : TAGS[kind];
-}
-
-/** Returns the tag of a lock node, or of a candidate in an election, that the library named by `naming` waits for. */
-export function lockTag(kind: keyof typeof KAZOO_TAGS | 'election', naming: LockNaming): string {
-  if (naming === 'kazoo') return KAZOO_TAGS[kind === 'election' ? 'exclusive' : kind];
-  return kind === 'election' ? ELECTION_TAG : TAGS[kind];
 }
 
 /** Parses the name of a lock node. Returns null if the name is not a valid lock node name. */

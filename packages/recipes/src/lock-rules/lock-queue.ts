@@ -50,11 +50,6 @@ export class LockQueue {
     return node === undefined ? null : this.refusal(node.kind, index);
   }
 
-  /** Returns the position of the named lock node in the queue, or -1 if there is no such node. */
-  indexOf(name: string): number {
-    return this.nodes.findIndex((node) => node.name === name);
-  }
-
   /**
    * Returns how many nodes must be deleted before the node at `index` gets the lock, or 0 if that node already holds the lock. The first
    * `deletedCount` nodes count as deleted.
@@ -79,22 +74,6 @@ export class LockQueue {
     for (const [least, counts] of this.tolerantCounts)
       most = Math.max(most, Math.min(least - 1, node.permits - 1, (counts[end] ?? 0) - (counts[start] ?? 0)));
     return most;
-  }
-
-  /**
-   * Returns the nearest earlier node that blocks the node at `index`. Returns null if the node at `index` holds the lock, or is waiting on
-   * a semaphore with several permits.
-   */
-  blocker(index: number): LockNode | null {
-    const node = this.nodes[index];
-    if (node === undefined) throw new RangeError(`no lock node at index ${index}`);
-    const blocking = CONFLICTS[node.kind === 'semaphore' && node.permits === 1 ? 'exclusive' : node.kind];
-    return (
-      this.nodes
-        .slice(0, index)
-        .reverse()
-        .find(({ kind }) => blocking.includes(kind)) ?? null
-    );
   }
 }
 
