@@ -167,7 +167,7 @@ describe('a lock', () => {
         const queue = new LockQueue(world.children(path));
         expect(queue.nodes).toHaveLength(releases.length);
         for (const { znode, call } of callers) {
-          const at = queue.indexOf(znode.slice(path.length + 1));
+          const at = queue.nodes.findIndex(({ name }) => znode === `${path}/${name}`);
           if (at < 0) expect(call.answer).not.toBeNull();
           else
             expect(call.answer).toEqual(

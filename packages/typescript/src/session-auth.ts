@@ -12,7 +12,7 @@ export class SessionAuth {
    * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
    */
   readonly accepted: Auth[] = [];
-  /** The credentials that a Hold call must repeat, because it takes only passwords from its session. The array is replaced on a change. */
+  /** The credentials that Hold repeats, because 0.6.0 takes only passwords from its session. The array is replaced on a change. */
   forHold: readonly Credential[] = [];
   private stopRenewal: (() => void) | null = null;
 

@@ -87,8 +87,8 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait; the
-   * lock node is still deleted.
+   * Releases the lock. Resolves once the lock node is deleted, the session is SUSPENDED or has ended, or 3 s after it has lost its
+   * connection. That and `options` limit only the wait; the lock node is still deleted.
    * @throws {@link GroveError} NOAUTH if the deletion is denied. The deletion is then retried in the background.
    */
   release(options?: WaitOptions): Promise<void> {

@@ -61,7 +61,7 @@ export class Registration implements AsyncDisposable {
   }
 
   /**
-   * Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait.
+   * Deregisters the instance. Resolves like {@link Hold.release}, usually once its znode is deleted. `options` limit only the wait.
    */
   remove(options?: WaitOptions): Promise<void> {
     return boundedWait(this.path, options, this.deregister());

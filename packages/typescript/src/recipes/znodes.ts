@@ -3,6 +3,8 @@ import { abortable } from './abortable';
 import { endsSession, hasCode } from './errors';
 import { REFUSED_RETRY_MS, type Sessions } from './sessions';
 
+/** How long a removal waits for a session that has lost its connection. */
+const RECONNECT_MS = 3_000;
 const REMOVAL_RETRY_MS_MIN = 250;
 const REMOVAL_RETRY_MS_MAX = 10_000;
 
@@ -87,8 +89,8 @@ async function isChrootMissing(client: GroveClient, options?: ReadOptions): Prom
 }
 
 /**
- * Deletes an ephemeral znode of this session, if the znode still exists. If the session is SUSPENDED, this function resolves without
- * waiting for the response. The delete request stays queued, so the znode is deleted either after a reconnect or when the session ends.
+ * Deletes an ephemeral znode of this session, if the znode still exists. If the session is SUSPENDED or does not reconnect soon, this
+ * function resolves without the response. The request stays queued, so the znode is deleted after a reconnect or when the session ends.
  */
 export function remove(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   let stop = (): void => undefined;
@@ -96,6 +98,7 @@ export function remove(sessions: Sessions, client: GroveClient, path: string): P
     deleteOwn(sessions, client, path).then(resolve, reject);
     const check = (): void => {
       if (client.state === 'SUSPENDED') resolve();
+      else if (client.state === 'CONNECTING') void sessions.sleep(RECONNECT_MS).then(resolve);
     };
     stop = client.onState(check);
     check();
