@@ -23,7 +23,8 @@ func (c *Client) Discover(ctx context.Context, path string) (*Discovery, error) 
 	return &Discovery{view: cache.view, cache: cache}, nil
 }
 
-// Instances returns the znodes of the instances, oldest first. Their data is shared and must not be modified.
+// Instances returns the znodes of the instances, oldest first. Their data is shared and must not be modified. After Close,
+// it returns the last list, and Err returns [ErrClosed].
 func (d *Discovery) Instances() []Node { return slices.Clone(d.shared()) }
 
 // Random returns a random instance, or false if there is none. Unlike Instances, it does not copy the list.

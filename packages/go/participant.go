@@ -25,10 +25,9 @@ const (
 type participant struct {
 	client         *Client
 	id, recipePath string
-	// sessionID, secret and passwords are those of the session, and ownership ends with it.
+	// sessionID and secret are those of the session, and ownership ends with it.
 	sessionID int64
 	secret    []byte
-	passwords []*pb.Credential
 	ownership context.Context
 	// firstZxid precedes the first call, so that a copy of that call cannot create a znode long after the removal.
 	firstZxid int64
@@ -115,19 +114,21 @@ func (c *Client) newParticipant(ctx context.Context, path string, isRetry bool) 
 	if err := c.settle(ctx, background, (*session.Request).IsPendingPipelined); err != nil {
 		return nil, atPath(err, path)
 	}
+	// If the token has changed or its source fails, the read below logs in or reports that.
+	token, _ := c.tokens.current(ctx)
 	recipes := c.recipes
 	for hasPrepared := false; ; hasPrepared = true {
 		c.locked(func() {
 			core := recipes.core
 			if hasPrepared {
 				recipes.preparedID = core.ID
-			} else if isRetry || recipes.preparedID != core.ID || recipes.overdueRemovals.Load() > 0 {
+			} else if isRetry || recipes.preparedID != core.ID || token != core.Token() || recipes.overdueRemovals.Load() > 0 {
 				return
 			}
 			if core.IsReady() && core.Owns(core.ID) {
 				p = &participant{
 					client: c, id: rand.Text(), recipePath: path, firstZxid: c.queue.Zxid, removed: make(chan struct{}),
-					sessionID: core.ID, secret: core.Secret, passwords: core.Credentials(), ownership: recipes.ownership,
+					sessionID: core.ID, secret: core.Secret, ownership: recipes.ownership,
 				}
 				p.ctx, p.cancel = context.WithCancel(p.ownership)
 				recipes.participants[p] = struct{}{}
@@ -187,9 +188,9 @@ func (p *participant) await(ctx context.Context, r *recovery, steps recipe) (isG
 func (p *participant) call(ctx context.Context, kind callKind, wait time.Duration, send recipeCall) error {
 	bound, cancel := bind(ctx, p.ownership)
 	defer cancel()
-	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, session: p.client.recipes},
+	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, anonymous: true, session: p.client.recipes},
 		func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
-			call.SessionId, call.SessionSecret, call.Credentials = p.sessionID, p.secret, append(call.Credentials, p.passwords...)
+			call.SessionId, call.SessionSecret = p.sessionID, p.secret
 			return send(ctx, stub, call)
 		})
 	if err != nil && p.ownership.Err() != nil && !hasEnded(ctx) && p.client.ctx.Err() == nil {

@@ -48,6 +48,9 @@ func TestWaiterFollowsItsSessionAndReleasesItsID(t *testing.T) {
 		return nil
 	})
 	server.locks.onHold = func(ctx context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
+		if len(request.Call.Credentials) > 0 {
+			t.Error("the call has repeated the session's login")
+		}
 		if request.Path != "/busy" {
 			return nil, nil
 		}
@@ -56,7 +59,7 @@ func TestWaiterFollowsItsSessionAndReleasesItsID(t *testing.T) {
 		}
 		return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_QUEUED, Token: 5}, nil
 	}
-	client := server.connect(t, grove.Config{})
+	client := server.connect(t, grove.Config{Username: "bob", Password: "secret"})
 	ctx, cancel := context.WithCancel(t.Context())
 	other := must(client.Lock(ctx, "/other"))
 	result := inBackground(func() error { return errorOf(client.Lock(ctx, "/busy", grove.HolderData([]byte("me")))) })
@@ -90,20 +93,6 @@ func TestLockRequestFollowsAnOverdueRelease(t *testing.T) {
 	expect(t, errorOf(client.Lock(within(t, 2*time.Second), "/lock")), context.DeadlineExceeded)
 	isAnswered.Store(true)
 	expect(t, errorOf(client.Lock(ctx, "/lock")), nil)
-}
-
-func TestLocksDoNotReadThePasswordAgain(t *testing.T) {
-	server, source := newAccount(), &atomic.Value{}
-	server.locks.onHold = func(_ context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
-		if !server.accepts(request.Call.Credentials[0]) {
-			return nil, failure("AUTHFAILED", 0)
-		}
-		return nil, nil
-	}
-	client := server.open(t, source)
-	must(client.Lock(t.Context(), "/a"))
-	source.Store("updated too early")
-	expect(t, errorOf(client.Lock(t.Context(), "/b")), nil)
 }
 
 func TestReleaseWaitsForAnAbandonedWriteThatDoesNotCostTheLock(t *testing.T) {

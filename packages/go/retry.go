@@ -44,12 +44,9 @@ type call struct {
 	isControl bool
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
-	// session is nil, or the session whose connection the call uses and follows. The call is then no new login: it carries
-	// the current token, and the caller adds the session's passwords.
+	// session is nil, or the session whose connection the call uses and follows. The call has its identities too.
 	session *sessionStream
 }
-
-func (c call) isLogin() bool { return !c.anonymous && c.session == nil }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
 type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions) error
@@ -149,15 +146,17 @@ type retrier struct {
 
 func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
 	c := r.client
-	if r.call.isLogin() && failures == 0 {
-		if rejection := c.logins.await(ctx); rejection != nil {
-			return atPath(rejection, r.call.path), false
+	var login login
+	if !r.call.anonymous {
+		if failures == 0 {
+			if rejection := c.logins.await(ctx); rejection != nil {
+				return atPath(rejection, r.call.path), false
+			}
 		}
-	}
-	login, failure := r.login(ctx)
-	if failure != nil {
-		// A source of credentials that has worked before can recover, and a watch should survive that.
-		return failure, r.call.kind == background || hasEnded(ctx)
+		if login, failure = c.currentLogin(ctx); failure != nil {
+			// A source of credentials that has worked before can recover, and a watch should survive that.
+			return failure, r.call.kind == background || hasEnded(ctx)
+		}
 	}
 	conn, inUse, failure := r.acquire(ctx)
 	if failure != nil {
@@ -168,7 +167,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	defer cancel()
 	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: login.encode(), MinZxid: c.Zxid()})
 	if err == nil {
-		if r.call.isLogin() {
+		if !r.call.anonymous {
 			c.logins.record(nil)
 		}
 		return nil, false
@@ -176,15 +175,12 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	failure = c.root.decodeError(err, conn.endpoint, r.call.path)
 	c.observe(failure.Zxid)
 	switch {
-	case r.call.session != nil && failure.Code.isTransient():
-		// The session decides whether to leave the replica.
+	case r.call.session != nil && (failure.Code.isTransient() || failure.Code == ErrAuthFailed):
+		// The session decides whether to leave the replica, and renews its login.
 		if hasEnded(ctx) && failure.Code != ErrThrottled {
 			return contextError(ctx, r.call.path), false
 		}
 	case failure.Code == ErrAuthFailed && r.pool.retireIfRenewed(conn):
-	case r.call.session != nil && failure.Code == ErrAuthFailed:
-		r.renewals++
-		return failure, r.renewals <= maxRenewals && c.hasOtherToken(ctx, login)
 	case failure.Code == ErrThrottled:
 		// The shortage may be specific to this replica, but reconnecting every time would add to the load.
 		if failures%4 == 3 {
@@ -209,26 +205,6 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		return failure, false
 	}
 	return failure, true
-}
-
-func (r *retrier) login(ctx context.Context) (l login, failure *Error) {
-	c := r.client
-	if r.call.isLogin() {
-		return c.currentLogin(ctx)
-	}
-	if r.call.anonymous {
-		return l, nil
-	}
-	l.token, failure = c.tokens.current(ctx)
-	c.locked(func() {
-		if core := r.call.session.core; l.token != "" {
-			core.SetToken(l.token)
-		} else if r.call.kind == background {
-			// A wait or a release does not depend on the token source.
-			l.token, failure = core.Token(), nil
-		}
-	})
-	return l, failure
 }
 
 // acquire returns a connection, which the caller must release, and a context that ends when the attempt must leave it.

@@ -33,9 +33,6 @@ func (s *Session) SetCredentials(credentials []*pb.Credential) {
 	s.logins.reset()
 }
 
-// Credentials returns the argument of SetCredentials.
-func (s *Session) Credentials() []*pb.Credential { return s.logins.credentials }
-
 // Token returns the argument of SetToken.
 func (s *Session) Token() string { return string(s.logins.token.GetCredential()) }
 

@@ -39,6 +39,9 @@ func useHandle(handle any, r *request) (object, error) {
 	case "inspect":
 		return inspect(handle, r.Path)
 	case "instances":
+		if err := handle.(*grove.Discovery).Err(); errors.Is(err, grove.ErrClosed) {
+			return nil, err
+		}
 		instances := handle.(*grove.Discovery).Instances()
 		return object{"instances": each(instances, func(node grove.Node) string { return encodeData(node.Data) })}, nil
 	case "lookUp":
