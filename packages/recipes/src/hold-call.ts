@@ -176,9 +176,13 @@ export class HoldCall {
   private *verify({ znode, token }: LockNodeRef): Task<void> {
     const { path, data } = this.request;
     const { calls, ports } = this.deps;
-    const { caller, credentials } = this.auth;
-    // Password verification can be slow, and must not count against the time limit for reaching the leader.
-    const auth = asAuthenticated(this.auth, yield* valueOf((done) => ports.engine.authenticate(caller, credentials, done)));
+    const { caller, credentials, session } = this.auth;
+    // Password verification can be slow, and must not count against the time limit for reaching the leader. A call in the caller's own
+    // session is already authenticated, and may be anonymous without that session.
+    const auth =
+      session === undefined
+        ? asAuthenticated(this.auth, yield* valueOf((done) => ports.engine.authenticate(caller, credentials, done)))
+        : this.auth;
     const details = { linearizable: true, isExempt: this.isExempt };
     const read = yield* within<Omit<Failure, 'ok'>>(ports.clock, CONFIRMATION_TIMEOUT_MS, (done) =>
       calls.do({ type: 'exists', path, watch: false }, auth, done, details),
