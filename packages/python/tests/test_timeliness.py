@@ -17,6 +17,7 @@ from grovekeeper._core.socket_counter import SocketCounter
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
+from waiting import eventually
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has CLOCK_BOOTTIME")
@@ -26,6 +27,20 @@ def test_locks_and_sessions_are_invalid_after_a_suspension(client: Client, monke
         patch.setattr(time, "clock_gettime", lambda clock: read(clock) + (60 if clock == time.CLOCK_BOOTTIME else 0))
         assert (session.alive, lock.held) == (False, False)
         client.close()
+
+
+def test_a_cache_is_not_live_from_the_end_of_a_stall_until_a_pong(client: Client, proxy: Proxy) -> None:
+    with connect(proxy.endpoint) as remote, remote.cache("/c") as cache:
+        eventually(lambda: cache.live)
+        # The ticks need the mutex, so none can run.
+        with remote._connection.mutex:
+            time.sleep(1.5)
+            assert not cache.live
+            proxy.down = True
+        time.sleep(0.3)
+        assert not cache.live
+        proxy.down = False
+        eventually(lambda: cache.live)
 
 
 def stub_lookups(monkeypatch: pytest.MonkeyPatch, delay: float, addresses: list[str]) -> list[str]:

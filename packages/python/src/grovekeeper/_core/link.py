@@ -34,6 +34,8 @@ _OPTIONS: list[tuple[str, Any]] = [
     ("grpc.use_local_subchannel_pool", 1),
     # Replicas are on the internal network.
     ("grpc.enable_http_proxy", 0),
+    # The client has its own retries, and gRPC's cost CPU time in each call.
+    ("grpc.enable_retries", 0),
     ("grpc.primary_user_agent", f"grovekeeper-python/{__version__}"),
 ]
 

@@ -258,9 +258,12 @@ class Session(SessionState):
                 # Only this client has the secret, so SESSIONMOVED means that one of its own attaches took effect late.
                 code = item.ended.code if item.ended.code not in (0, *_NOT_EXECUTED) else pb.ERROR_CODE_CONNECTIONLOSS
                 raise error_for_number(code, item.ended.message)
-        if self.watches.at_end_of_zxid:
-            # Only a later item shows that no more events of that zxid follow.
-            self.monitor.ensure_ping(now)
+        if self.watches.at_end_of_zxid and self.watches.is_restored:
+            if frame.items and frame.items[-1].HasField("event"):
+                self.watches.end_zxid()
+            else:
+                # A bookmark for the previous zxid means that more events may follow. If none do, the pong shows that.
+                self.monitor.ensure_ping(now)
         if self.resend or self.queue.waiting or self.is_retiring or self.monitor.is_ping_due:
             self.wake()
         if (side := self.queue.side) is not None and side.waiting:

@@ -151,11 +151,11 @@ class Watches:
         """Records that the replica has sent all events up to a zxid."""
         if self.is_restored and zxid >= self.position[0]:
             self.position = after(zxid)
-            self._end_zxid()
+            self.end_zxid()
 
     def dispatch(self, event: pb.WatchEvent) -> None:
         if event.zxid > self.position[0]:
-            self._end_zxid()
+            self.end_zxid()
         if self.chroot is not None:
             event.path = self.chroot.to_client(event.path)
         path = event.path
@@ -170,7 +170,7 @@ class Watches:
                 subscription.subscriber.on_event(event)
         self.position = max(self.position, position_of(event.cursor))
 
-    def _end_zxid(self) -> None:
+    def end_zxid(self) -> None:
         while self.at_end_of_zxid:
             self.at_end_of_zxid.pop()()
 
