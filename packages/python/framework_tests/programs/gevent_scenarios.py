@@ -52,7 +52,8 @@ def more_clients_than_pool_threads() -> None:
 
 def renewal_and_interruptions() -> None:
     with connect(session_timeout=3) as client, client.watch("/quiet") as watch:
-        with client.lock("/l") as lock:
+        # A greenlet cannot wait for a lock that it has acquired itself.
+        with gevent.spawn(client.lock, "/l").get() as lock:
             end = time.monotonic() + 4
             waiter = gevent.spawn(client.lock, "/l")
             while len(client.children("/l")) < 2:
@@ -87,7 +88,7 @@ def asyncio_application() -> None:
 
 def close_in_a_signal_handler() -> None:
     client = connect()
-    client.lock("/signal")
+    gevent.spawn(client.lock, "/signal").get()
     signal.signal(signal.SIGALRM, lambda *_: client.close())
     signal.setitimer(signal.ITIMER_REAL, 0.1)
     with contextlib.suppress(grovekeeper.ClosedError):
