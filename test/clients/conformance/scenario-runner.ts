@@ -2,6 +2,7 @@ import { appliesTo } from './capabilities';
 import { ClientNetwork } from './client-network';
 import { Driver, type Client } from './driver';
 import { driverPrograms, type DriverProgram } from './driver-programs';
+import { expectedFailures } from './expected-failures';
 import { Rendezvous } from './rendezvous';
 import type { Scenarios } from './scenario';
 import type { TestClusters } from './test-clusters';
@@ -78,18 +79,25 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
     }
   }
 
-  describe.each(Object.entries(table).map(([title, scenario], index) => ({ title, scenario, index })))('$title', ({ scenario, index }) => {
-    const names = namesFor(scenario);
-    if (names.length === 0) return;
-    let outcomes: Promise<void>[];
+  describe.each(Object.entries(table).map(([title, scenario], index) => ({ title, scenario, index })))(
+    '$title',
+    ({ title, scenario, index }) => {
+      const names = namesFor(scenario);
+      if (names.length === 0) return;
+      let outcomes: Promise<void>[];
 
-    beforeAll(async () => {
-      const rendezvous = new Rendezvous(names.length);
-      const running = participants.filter(({ program }) => names.includes(program.name));
-      outcomes = running.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
-      await Promise.allSettled(outcomes);
-    });
+      beforeAll(async () => {
+        const rendezvous = new Rendezvous(names.length);
+        const running = participants.filter(({ program }) => names.includes(program.name));
+        outcomes = running.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
+        await Promise.allSettled(outcomes);
+      });
 
-    test.each(names)('%s', (name) => outcomes[names.indexOf(name)]);
-  });
+      for (const [at, name] of names.entries()) {
+        const expected = expectedFailures.find((each) => each.client === name && each.title === title);
+        if (expected === undefined) test(name, async () => outcomes[at]);
+        else test(`${name} (expected failure: ${expected.reason})`, () => expect(outcomes[at]).rejects.toThrow(expected.error));
+      }
+    },
+  );
 }

@@ -1,13 +1,14 @@
 import { basename } from 'node:path/posix';
-import { pause, until } from '../../../cluster/until';
+import { pause } from '../../../cluster/until';
 import { needing } from '../capabilities';
-import { EVENTUALLY_MS } from '../driver';
 import type { LockKind } from '../protocol';
 import { childCount, eventually, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 
 const PERMITS = 3;
 const IDLE_WAITERS = 20;
 const IDLE_MS = 2_000;
+const IDLE_PERIODS = 3;
+const IDLE_CALLS_MAX = IDLE_WAITERS / 2;
 
 /** Returns the bytes that a client receives per waiter, while `count` waiters queue behind `holders` and then take their turns. */
 async function bytesPerWaiter(context: ScenarioContext, kind: LockKind, holders: readonly LockKind[], count: number): Promise<number> {
@@ -33,7 +34,7 @@ async function expectLevelCost(context: ScenarioContext, kind: LockKind, holders
   expect(await bytesPerWaiter(context, kind, holders, 200)).toBeLessThan(2.5 * few);
 }
 
-// A client without a session stream waits in Hold, whose responses depend on the time waited and list no other waiters.
+// A waiter must not be woken by each release ahead of it. Without a session stream, its bytes depend on the time waited instead.
 export const lockCostScenarios: Scenarios = {
   'the cost of a permit does not grow with the number of waiters': needing('sessionStream', (context: ScenarioContext) =>
     expectLevelCost(context, 'semaphore', new Array<LockKind>(PERMITS).fill('semaphore')),
@@ -53,17 +54,17 @@ export const lockCostScenarios: Scenarios = {
     const kinds = upTo(IDLE_WAITERS / 2).flatMap(() => ['exclusive', 'leader'] as const);
     const waiters = kinds.map(async (kind) => (await client.open('lock', { path, kind })).ask('release'));
     await eventually(() => childCount(admin, path), 2 + IDLE_WAITERS);
-    // The first calls, and a failover on a busy machine, may fall into any one period.
-    await until('a period with few calls', EVENTUALLY_MS / 2, async () => {
+    // The first calls, or a failover on a busy machine, may fall into any one period.
+    let calls = Infinity;
+    for (let period = 0; period < IDLE_PERIODS && calls >= IDLE_CALLS_MAX; period++) {
       const before = proxies.calls;
       await pause(IDLE_MS);
-      expect(proxies.calls - before).toBeLessThan(IDLE_WAITERS / 2);
-      return true;
-    }).finally(async () => {
-      await held.ask('release');
-      await Promise.all([(await ahead).ask('release'), ...waiters]);
-    });
+      calls = proxies.calls - before;
+    }
+    await held.ask('release');
+    await Promise.all([(await ahead).ask('release'), ...waiters]);
     expect([proxies.calls > 0, hasListed]).toEqual([true, false]);
+    expect(calls).toBeLessThan(IDLE_CALLS_MAX);
   },
 
   'a waiter far from the head of the queue gets a permit when its predecessors leave': async ({ admin, connect, driver, root: path }) => {
