@@ -16,10 +16,4 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'each waiter repeats its call every 1 to 4 s',
     error: /toBeLessThan/,
   },
-  {
-    client: 'java',
-    title: 'the recipes create a missing chroot as a persistent znode',
-    reason: 'it lets Hold create the chroot, as a container',
-    error: /container/,
-  },
 ];

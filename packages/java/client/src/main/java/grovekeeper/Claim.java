@@ -55,6 +55,7 @@ sealed class Claim permits ItemClaim, BarrierClaim {
                 .setPath(core.chroot.absolute(path))
                 .setId(UUID.randomUUID().toString())
                 .build();
+        core.createChroot(deadline);
         options = core.session.options(deadline).toBuilder()
                 .setZxidBeforeFirstAttempt(core.requests.recentZxid(core.queueing, deadline))
                 .build();

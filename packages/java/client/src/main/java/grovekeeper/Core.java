@@ -1,5 +1,9 @@
 package grovekeeper;
 
+import static grove.v1.CoordinationServiceGrpc.getCreateMethod;
+import static grove.v1.CoordinationServiceGrpc.getExistsMethod;
+
+import grove.v1.Coordination.ExistsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +35,8 @@ final class Core {
     final LockGuard guard = new LockGuard();
     /** The paths at which the first call of a {@link Contender} was queued recently. */
     final Map<String, Moment> contendedUntil = new ConcurrentHashMap<>();
+
+    private volatile boolean isChrootChecked;
 
     Core(Settings settings, Consumer<SessionState> listener, ClientObserver observer) {
         this.observer = new GuardedObserver(observer);
@@ -64,6 +70,28 @@ final class Core {
                 settings.credentials().isEmpty() ? dialer.certificate() != null : dialer.credentials.isRenewable();
         return e.code() == GroveException.Code.WRONGCLUSTER
                 || (e.code() == GroveException.Code.AUTHFAILED && isRenewable);
+    }
+
+    /** Creates a missing chroot before the first claim, whose call would make it a container. */
+    void createChroot(Deadline deadline) throws InterruptedException {
+        if (chroot.root().isEmpty() || isChrootChecked) {
+            return;
+        }
+        try {
+            try {
+                var exists = ExistsRequest.newBuilder().setPath(chroot.root());
+                queueing.send(getExistsMethod(), exists.build(), deadline);
+            } catch (GroveException.NoNode missing) {
+                var create = CreateOption.request(chroot.root(), new byte[0], CreateOption.FOR_RECIPE);
+                queueing.send(getCreateMethod(), create, deadline);
+            }
+        } catch (GroveException e) {
+            // The claim's own call reports a missing permission.
+            if (e.code() != GroveException.Code.NODEEXISTS && e.code() != GroveException.Code.NOAUTH) {
+                throw e;
+            }
+        }
+        isChrootChecked = true;
     }
 
     /** Returns once no write that has begun so far can take effect any more. */
