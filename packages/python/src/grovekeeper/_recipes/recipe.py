@@ -28,7 +28,6 @@ class Recipe(Resource):
         self.is_blocked = False
         self.is_established = False
         """True if the recipe continues an earlier one, or has begun to wait. It then outlasts refusals."""
-        self._refusals = 0
 
     def start_timed_out(self) -> GroveError:
         cause = self.describe_refusal() or (self.obstacle if self.is_blocked else "no replica responded")
@@ -54,7 +53,7 @@ class Recipe(Resource):
             except GroveError as error:
                 if is_session_end(error):
                     continue
-                if not self.outlasts(error):
+                if not (self.is_established and self.connection.is_temporary(error)):
                     raise
                 if self.node is not None:
                     # A waiter that cannot take its turn would block those behind it.
@@ -62,9 +61,6 @@ class Recipe(Resource):
                 await self.pause_after(error, "wait at", self.give_up_at - now())
                 if now() >= self.give_up_at:
                     raise self.start_timed_out() from None
-
-    def outlasts(self, error: GroveError) -> bool:
-        return self.is_established and self.connection.is_temporary(error)
 
     async def await_change(self, changes: Changes, is_due: Callable[[], bool] = lambda: False) -> None:
         """Also returns if the recipe's node has ended. Before the recipe is ready, its time limit applies."""
