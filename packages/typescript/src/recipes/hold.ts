@@ -37,6 +37,11 @@ export class Hold implements AsyncDisposable {
    * every read, so it is accurate even right after a process pause, before timers have run.
    */
   readonly signal: AbortSignal;
+  /**
+   * True if the release found that the lock node had been deleted.
+   * @internal
+   */
+  wasDeleted = false;
   private readonly controller = new AbortController();
   private readonly stopListening: () => void;
   private readonly stopCounting: () => void;
@@ -93,7 +98,7 @@ export class Hold implements AsyncDisposable {
    */
   release(options?: WaitOptions): Promise<void> {
     this.end();
-    this.removal ??= remove(this.sessions, this.client, this.znode).finally(this.stopCounting);
+    this.removal ??= remove(this.sessions, this.client, this.znode, () => (this.wasDeleted = true)).finally(this.stopCounting);
     return boundedWait(this.path, options, this.removal);
   }
 
@@ -242,11 +247,13 @@ async function watchLockNode(
 /** Waits for the lock, runs `work` and then releases the lock. Rejects if the lock was lost before the work finished. */
 export async function withHold<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
   const hold = await acquired;
+  let result: T;
   try {
-    const result = await hold.run(() => work(hold));
+    result = await hold.run(() => work(hold));
     hold.signal.throwIfAborted();
-    return result;
   } finally {
     await hold.release();
   }
+  if (hold.wasDeleted) throw new HoldLostError(hold.path, 'deleted');
+  return result;
 }

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, decodeJson, type DataInput, type GroveClient } from '../index';
 import { textOf } from './cached-znodes';
-import { HoldLostError, endsSession, hasCode, sessionOverError } from './errors';
+import { HoldLostError, endsSession, hasCode, inDoubtError, sessionOverError } from './errors';
 import { acceptGrant, type Hold } from './hold';
 import { keepWaiting } from './keep-waiting';
-import { QueueCall } from './queue-call';
 import { checkPutOptions, checkTakeArguments, type PutOptions, type TakeOptions } from './queue-options';
 import { callAndCatchUp, callService, giveUp, untilHeld } from './service-calls';
-import { waitForZxid, type Sessions } from './sessions';
-import { waitOptionsOf, type WaitOptions } from './waiting';
+import { isSessionEnded, isSessionValid, waitForZxid, type Sessions } from './sessions';
+import { Deadline, abortable, waitOptionsOf, type WaitOptions } from './waiting';
 import { checkedPath, createWithParents, nameOf } from './znodes';
 
 export type { PutOptions, TakeOptions };
@@ -95,18 +94,18 @@ export class Queue {
     // Unlike PutItem, a write on the session's stream keeps its order among the client's other writes.
     const prefix = `entry-${String(priority).padStart(3, '0')}-`;
     const path = delayMs === 0 ? `${this.entries}/${prefix}` : `${this.delayed}/${prefix}${Math.ceil(delayMs)}ms-`;
-    const added = this.run(waitOptionsOf(options), async (call) => {
-      const client = await call.wait(this.sessions.writer(this.path));
-      await call.wait(createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
+    const added = this.run(waitOptionsOf(options), async ({ signal }) => {
+      const client = await abortable(signal, this.sessions.writer(this.path));
+      await abortable(signal, createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
     });
     await this.sessions.writes.track(added);
   }
 
   /** Returns the number of items, including claimed and delayed ones. */
   async size(options: WaitOptions = {}): Promise<number> {
-    return this.run(options, async (call) => {
-      const client = await call.client();
-      const [ready, delayed] = await call.wait(Promise.all([client.exists(this.entries), client.exists(this.delayed)]));
+    return this.run(options, async ({ signal }) => {
+      const client = await abortable(signal, this.sessions.client());
+      const [ready, delayed] = await abortable(signal, Promise.all([client.exists(this.entries), client.exists(this.delayed)]));
       return (ready?.numChildren ?? 0) + (delayed?.numChildren ?? 0);
     });
   }
@@ -119,9 +118,9 @@ export class Queue {
    */
   async take<T>(work: (item: TakenItem) => Promise<T> | T, options: TakeOptions = {}): Promise<T> {
     checkTakeArguments(work, options);
-    const takeOne = async (call: QueueCall): Promise<T> => {
-      const claim = await this.claim(call);
-      const { client, hold } = claim;
+    const takeOne = async (deadline: Deadline): Promise<T> => {
+      const claim = await this.claim(deadline);
+      const { hold } = claim;
       let result: T;
       try {
         result = await hold.run(() => work(claim.taken));
@@ -129,26 +128,27 @@ export class Queue {
       } catch (error) {
         hold.stopGuarding();
         hold.recall();
-        await call.waitAfterWork(client, hold.path, this.sessions.writes.track(this.release(claim, options))).catch(() => undefined);
+        await waitAfterWork(claim, deadline.signal, this.sessions.writes.track(this.release(claim, options))).catch(() => undefined);
         throw error;
       }
       hold.stopGuarding();
-      await call.waitAfterWork(client, hold.path, this.sessions.writes.track(this.complete(claim, options)));
+      await waitAfterWork(claim, deadline.signal, this.sessions.writes.track(this.complete(claim, options)));
       return result;
     };
     return this.run(waitOptionsOf(options), takeOne, this.sessions.draining);
   }
 
-  private async run<T>(options: WaitOptions, body: (call: QueueCall) => Promise<T>, closing = this.sessions.closed): Promise<T> {
-    const call = new QueueCall(this.sessions, this.path, options, closing);
+  private async run<T>(options: WaitOptions, body: (deadline: Deadline) => Promise<T>, closing = this.sessions.closed): Promise<T> {
+    const deadline = new Deadline(this.path, options, closing);
     try {
-      return await body(call);
+      return await body(deadline);
     } finally {
-      call.end();
+      deadline.end();
     }
   }
 
-  private claim({ deadline, signal }: QueueCall): Promise<Claim> {
+  private claim(deadline: Deadline): Promise<Claim> {
+    const { signal } = deadline;
     const { sessions, path } = this;
     return keepWaiting(sessions, deadline, (client) => {
       const id = randomUUID();
@@ -184,4 +184,22 @@ export class Queue {
     await giveUp(this.sessions, () => waitForZxid(client, 0).then(() => callAndCatchUp(this.sessions, client, 'ReleaseItem', request)));
     hold.forget();
   }
+}
+
+/**
+ * Waits for the writes that record whether an item was processed successfully. The wait continues after `signal` is aborted, as long as
+ * the session is known to be alive. This prevents a graceful shutdown from causing a finished item to be processed again.
+ */
+async function waitAfterWork({ client, hold: { path } }: Claim, signal: AbortSignal, writes: Promise<void>): Promise<void> {
+  const lost = new AbortController();
+  const check = (): void => {
+    const { state } = client;
+    if (signal.aborted && !isSessionValid(state))
+      lost.abort(isSessionEnded(state) ? sessionOverError(path, client) : inDoubtError(path, client));
+  };
+  const stopListening = client.onState(check);
+  signal.addEventListener('abort', check);
+  check();
+  // The signal belongs to one call, so its listener need not be removed.
+  await abortable(lost.signal, writes).finally(stopListening);
 }

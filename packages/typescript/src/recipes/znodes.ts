@@ -5,8 +5,6 @@ import { REFUSED_RETRY_MS, type Sessions } from './sessions';
 
 /** How long a removal waits for a session that has lost its connection. */
 const RECONNECT_MS = 3_000;
-const REMOVAL_RETRY_MS_MIN = 250;
-const REMOVAL_RETRY_MS_MAX = 10_000;
 
 export interface Created {
   readonly path: string;
@@ -91,11 +89,12 @@ async function isChrootMissing(client: GroveClient, options?: ReadOptions): Prom
 /**
  * Deletes an ephemeral znode of this session, if the znode still exists. If the session is SUSPENDED or does not reconnect soon, this
  * function resolves without the response. The request stays queued, so the znode is deleted after a reconnect or when the session ends.
+ * `onMissing` is called if the znode was already gone.
  */
-export function remove(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+export function remove(sessions: Sessions, client: GroveClient, path: string, onMissing?: () => void): Promise<void> {
   let stop = (): void => undefined;
   return new Promise<void>((resolve, reject) => {
-    deleteOwn(sessions, client, path).then(resolve, reject);
+    deleteOwn(sessions, client, path, onMissing).then(resolve, reject);
     const check = (): void => {
       if (client.state === 'SUSPENDED') resolve();
       else if (client.state === 'CONNECTING') void sessions.sleep(RECONNECT_MS).then(resolve);
@@ -105,31 +104,17 @@ export function remove(sessions: Sessions, client: GroveClient, path: string): P
   }).finally(stop);
 }
 
-async function deleteOwn(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+async function deleteOwn(sessions: Sessions, client: GroveClient, path: string, onMissing?: () => void): Promise<void> {
   try {
     await retryThrottled(sessions, () => client.delete(path, { asOwner: true }));
   } catch (error) {
+    if (hasCode(error, ErrorCode.NONODE)) onMissing?.();
     // If the session has ended, there is nothing left to do, because ephemeral znodes are deleted with their session.
     if (hasCode(error, ErrorCode.NONODE, ErrorCode.AUTHFAILED) || endsSession(error)) return;
-    if (isTemporaryRefusal(error)) void retryRemoval(sessions, client, path);
+    // A leftover lock node would block all later waiters for as long as its session lives.
+    const retry = (): Promise<void> => deleteOwn(sessions, client, path).catch(() => undefined);
+    if (hasCode(error, ErrorCode.NOTREADONLY)) void sessions.sleep(REFUSED_RETRY_MS).then(retry);
     throw error;
-  }
-}
-
-function isTemporaryRefusal(error: unknown): boolean {
-  return hasCode(error, ErrorCode.NOTREADONLY, ErrorCode.THROTTLEDOP);
-}
-
-/** Retries the deletion with backoff. A leftover lock node would block all later waiters for as long as its session lives. */
-async function retryRemoval(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
-  for (let delayMs = REMOVAL_RETRY_MS_MIN; ; delayMs = Math.min(REMOVAL_RETRY_MS_MAX, delayMs * 2)) {
-    await sessions.sleep(delayMs);
-    try {
-      await client.delete(path, { asOwner: true });
-      return;
-    } catch (error) {
-      if (!isTemporaryRefusal(error)) return;
-    }
   }
 }
 
