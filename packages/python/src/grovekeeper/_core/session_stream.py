@@ -53,7 +53,8 @@ class SessionStream:
         self.close_after = -math.inf
         """The time before which a replaced session is not closed, unless the client is."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
-        self._calls: set[grpc.Future[bytes]] = set()
+        self.calls: set[grpc.Future[bytes]] = set()
+        """The unary calls in progress on the current connection."""
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
@@ -82,8 +83,8 @@ class SessionStream:
     def start_call(self, method: str, request: bytes, timeout: float | None = None) -> grpc.Future[bytes]:
         """Starts a unary call on the connection of the session, which must be ready. The call ends with the stream."""
         call = self.link.start(method, request, self._cluster.metadata(), timeout)
-        self._calls.add(call)
-        call.add_done_callback(self._calls.discard)
+        self.calls.add(call)
+        call.add_done_callback(self.calls.discard)
         return call
 
     async def run(self, on_ready: Callable[[], None] = lambda: None) -> None:
@@ -248,7 +249,7 @@ class SessionStream:
                         self.wake()
                     core.set_token(cluster.credentials.token.value)
                     self._set_renewal(core.needs_renewal_everywhere(self._renewal is not None, now()))
-                    core.tick(now(), has_calls=bool(self._calls))
+                    core.tick(now(), has_calls=bool(self.calls))
             except GroveError as error:
                 resolve(self.failure, error)
             else:
@@ -349,7 +350,7 @@ class SessionStream:
                     # This precedes the cancellation of the call, which would replace the error.
                     with cluster.mutex:
                         fail(error)
-                    for call in self._calls.copy():
+                    for call in self.calls.copy():
                         call.cancel()
         except GroveError as closed:
             with cluster.mutex:

@@ -21,6 +21,8 @@ _FIRST_WAIT = 0.1
 """Seconds that the first call blocks, so that a short contention costs one call."""
 _LATER_WAIT = 50.0
 _CALL_TIMEOUT = _LATER_WAIT + 5
+_MAX_DIRECT_CALLS = 16
+"""With more waiters, a first response wakes no caller. Hundreds of woken threads would starve the loop of the GIL."""
 
 
 class HoldCaller(Participant):
@@ -88,7 +90,10 @@ class LockKeeper(HoldCaller, HoldKeeper):
                 self._first = response
             done.set_result(None)
 
-        connection.scope.call_soon(send)
+        if len(connection.owner.calls) < _MAX_DIRECT_CALLS:
+            connection.scope.call_soon(send)
+        else:
+            done.set_result(None)
         return done
 
     def is_held_at_once(self) -> bool:
