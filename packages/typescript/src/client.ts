@@ -122,7 +122,7 @@ export class GroveClient implements AsyncDisposable {
     this.streamCalls =
       ordered?.streamCalls ?? new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing, checkWrite });
     this.history = ordered?.history ?? new GroveHistory(this.streamCalls);
-    this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core, this.auth);
+    this.recipeCalls = ordered?.recipeCalls ?? new RecipeCalls(core, this.auth, () => this.unordered.exists('/'));
     this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }
 

@@ -6,6 +6,8 @@ import type { SessionAuth } from './session-auth';
 
 /** The time limit of a first attempt, beyond its wait. It doubles with each failure, in case a large item needs longer. */
 const ATTEMPT_MS = 3_000;
+/** How many calls start between two round trips. Thousands at once would delay the replica's pongs until the session reconnects. */
+const BURST_CALLS = 100;
 
 /** @internal */
 export type ServiceMethod = RecipeMethod | 'Hold' | 'GetServerInfo';
@@ -24,13 +26,33 @@ export type ServiceResponse<Method extends ServiceMethod> = ResponseOf<Method>;
  * @internal
  */
 export class RecipeCalls {
+  private openCount = 0;
+  /** Resolves when the latest burst may start. */
+  private turn: Promise<unknown> = Promise.resolve();
+
   constructor(
     private readonly core: SessionCore,
     private readonly auth: SessionAuth,
+    private readonly roundTrip: () => Promise<unknown>,
   ) {}
 
   /** Returns null if the attempt should be repeated. */
   async attempt<Method extends ServiceMethod>(
+    method: Method,
+    fields: ServiceFields<Method>,
+    failures: number,
+    signal: AbortSignal,
+  ): Promise<ServiceResponse<Method> | null> {
+    if (++this.openCount % BURST_CALLS === 0) this.turn = this.turn.then(this.roundTrip).catch(() => undefined);
+    try {
+      await unlessAborted(signal, () => this.turn);
+      return await this.send(method, fields, failures, signal);
+    } finally {
+      this.openCount -= 1;
+    }
+  }
+
+  private async send<Method extends ServiceMethod>(
     method: Method,
     fields: ServiceFields<Method>,
     failures: number,
