@@ -32,8 +32,14 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 	if o.lockKind == pb.HoldKind_HOLD_KIND_READ || o.permits > 1 {
 		request.sharedKind = o.lockKind
 	}
-	if (o.maxWait == nil || *o.maxWait > 0) && ctx.Value(request) != nil {
-		return nil, newError(ErrBadArguments, path, "locks are not reentrant, and the context is that of a holder of this lock; release it first")
+	isReentry := (o.maxWait == nil || *o.maxWait > 0) && ctx.Value(lockRequest{client: c, path: path}) != nil
+	if isReentry && ctx.Value(request) != nil {
+		return nil, reentryError(path)
+	}
+	// A second read lock would wait only for a writer, which waits for the first.
+	isSecondReader := isReentry && o.lockKind == pb.HoldKind_HOLD_KIND_READ
+	if isSecondReader {
+		o.maxWait = new(time.Duration)
 	}
 	steps := c.holdRecipe(path, o)
 	if steps.parent = parent; o.maxWait != nil {
@@ -47,6 +53,9 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 		defer cancel()
 	}
 	p, err := c.participate(ctx, r, steps)
+	if codeOf(err) == ErrLockBusy && isSecondReader {
+		return nil, reentryError(path)
+	}
 	if codeOf(err) == ErrLockBusy {
 		return nil, newError(ErrLockBusy, path, "others still hold the lock after %v", *o.maxWait)
 	}
@@ -55,6 +64,10 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *r
 	}
 	p.lock.request = request
 	return p.lock, nil
+}
+
+func reentryError(path string) error {
+	return newError(ErrBadArguments, path, "locks are not reentrant, and the context is that of a holder of this lock; release it first")
 }
 
 // holdRecipe returns the calls of a lock or a registration.

@@ -10,6 +10,7 @@ import {
   type ServiceFields,
   type ServiceResponse,
 } from '../index';
+import { WaitTimeoutError } from './errors';
 import { Hold, acceptGrant, type LockType } from './hold';
 import { keepWaiting } from './keep-waiting';
 import { callService, giveUp, untilHeld } from './service-calls';
@@ -60,13 +61,22 @@ export async function acquire(
     if (kazooNaming && type.kind === 'semaphore')
       throw new TypeError("a semaphore cannot share a path with kazoo's Semaphore; omit the option naming");
     const data = options.data === undefined || options.data === null ? null : bytesOf(options.data, `the data of ${path}`);
-    if (!deadline.isImmediate && Hold.enclosing(sessions, path).some((held) => conflicts(held, type)))
-      throw new GroveError(ErrorCode.BADARGUMENTS, path, 'the caller already holds this lock, which is not reentrant; release it first');
+    const held = deadline.isImmediate ? [] : Hold.enclosing(sessions, path);
+    if (held.some((each) => conflicts(each, type))) throw reentryError(path);
+    // A second read lock would wait only for a writer, which waits for the first.
+    if (held.length > 0 && type.kind === 'read')
+      return await acquire(sessions, path, type, { ...options, timeoutMs: 0 }).catch((error: unknown) => {
+        throw error instanceof WaitTimeoutError ? reentryError(path) : error;
+      });
     const fields = { path, ...type, data, kazooNaming, acl: sessions.acl, keepsSessionAlive: true };
     return await keepWaiting(sessions, deadline, (client) => attempt(sessions, client, deadline, type, { ...fields, id: randomUUID() }));
   } finally {
     deadline.end();
   }
+}
+
+function reentryError(path: string): GroveError {
+  return new GroveError(ErrorCode.BADARGUMENTS, path, 'the caller already holds this lock, which is not reentrant; release it first');
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { LockKind, LockRequest } from '../protocol';
-import { failure, type Scenarios } from '../scenario';
+import { childCount, eventually, failure, type Scenarios } from '../scenario';
 
 /** Pairs of a held and a requested kind. A semaphore has one permit here. */
 const CONFLICTS: readonly (readonly [LockKind, LockKind])[] = [
@@ -22,6 +22,19 @@ export const reentrancyScenarios: Scenarios = {
     const changesPerLock = await childChanges();
     for (const pair of pairs) expect((await failure(client.call('nestedLock', pair), 'BADARGUMENTS')).message).toContain('not reentrant');
     expect(await childChanges()).toBe((1 + pairs.length) * changesPerLock);
+  },
+
+  'a reader that asks for a second read lock behind a writer fails at once': async ({ admin, connect, root: path }) => {
+    const [client, other] = [await connect(), await connect()];
+    const first = await other.open('lock', { path, kind: 'write' });
+    const read = { path, kind: 'read' } as const;
+    const nested = failure(client.call('nestedLock', { outer: read, inner: read }), 'BADARGUMENTS');
+    await eventually(() => childCount(admin, path), 2);
+    const writer = other.open('lock', { path, kind: 'write' });
+    await eventually(() => childCount(admin, path), 3);
+    await first.ask('release');
+    expect((await nested).message).toContain('not reentrant');
+    await (await writer).ask('release');
   },
 
   'a holder can try its own lock, and acquire any lock that would not wait for it': async ({ connect, root: path }) => {

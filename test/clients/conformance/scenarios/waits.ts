@@ -102,7 +102,9 @@ export const waitScenarios: Scenarios = {
     const giveUp = (path: string): Promise<void> =>
       client.open('lock', { path, timeoutMs: 300 }).then(
         // A client may find another connection in time.
-        async (lock) => void (await lock.ask('release')),
+        async (lock) => {
+          await lock.ask('release');
+        },
         (error: unknown) => expect(error).toMatchObject({ report: { name: expect.stringMatching(GAVE_UP.join('|')) as unknown } }),
       );
     await client.open('lock', { path: `${root}/other` });

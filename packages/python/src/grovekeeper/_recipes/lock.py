@@ -23,6 +23,7 @@ _LATER_WAIT = 50.0
 _CALL_TIMEOUT = _LATER_WAIT + 5
 _MAX_DIRECT_CALLS = 16
 """With more waiters, a first response wakes no caller. Hundreds of woken threads would starve the loop of the GIL."""
+_REENTRY = "locks are not reentrant, and this thread or task already holds this one; release it first"
 
 
 class HoldCaller(Participant):
@@ -60,12 +61,18 @@ class LockKeeper(HoldCaller, HoldKeeper):
 
     def __init__(self, connection: Connection, request: pb.HoldRequest, wait: float, holder: Hashable) -> None:
         """`holder` is the calling thread or task. Raises BadArgumentsError if that would wait for itself."""
-        super().__init__(connection, request.path, wait)
+        self._locks, self._key = connection.locks, (holder, request.path)
+        held = [other for other in self._locks.get(self._key, ()) if wait and other.held]
+        # A second read lock would wait only for a writer, which waits for the first.
+        self._is_second_reader = bool(held) and request.kind == pb.HOLD_KIND_READ
+        super().__init__(connection, request.path, 0 if self._is_second_reader else wait)
         self.request, self.is_election = request, request.election
-        self._locks, self._key = connection.locks, (holder, self.path)
-        if wait and any(other.held and not self._admits(other) for other in self._locks.get(self._key, ())):
-            detail = "locks are not reentrant, and this thread or task already holds this one; release it first"
-            raise BadArgumentsError(detail, self.path)
+        if not all(self._admits(other) for other in held):
+            raise BadArgumentsError(_REENTRY, self.path)
+
+    def start_timed_out(self) -> GroveError:
+        is_reentry = self._is_second_reader and self.is_blocked
+        return BadArgumentsError(_REENTRY, self.path) if is_reentry else super().start_timed_out()
 
     def send_first_call(self) -> Future[None]:
         """Safe in any thread. The future is done after the response, or at once if the call would have to wait."""

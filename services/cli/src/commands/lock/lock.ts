@@ -88,10 +88,16 @@ async function holdAndRun(
     ...(naming !== undefined && { naming }),
     ...(wait !== undefined && { timeoutMs: Math.round(Math.max(0, wait - spentSeconds) * 1000) }),
   };
+  let isSecondReader = false;
   try {
-    if (wait !== 0) await refuseReentry(context, grove, path, type, stopping.signal);
+    isSecondReader = wait !== 0 && (await checkReentry(context, grove, path, type, stopping.signal));
     for (let isRejoining = false; ; isRejoining = true) {
-      const hold = await withProgress(context, grove, path, acquire(grove, waiting, isRejoining));
+      const hold = await withProgress(
+        context,
+        grove,
+        path,
+        acquire(grove, { ...waiting, ...(isSecondReader && { timeoutMs: 0 }) }, isRejoining),
+      );
       // Check for cancellation again, because Ctrl-C may have arrived just as the lock was acquired.
       stopping.signal.throwIfAborted();
       const code = await runCommand(command, {
@@ -111,6 +117,7 @@ async function holdAndRun(
     }
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error;
+    if (isSecondReader) throw reentryError(path);
     terminal.note(`grove: could not acquire ${path}${wait === 0 ? '' : ` within ${wait} s`}${await heldBy(grove, path)}`);
     return EX_TEMPFAIL;
   } finally {
@@ -119,14 +126,21 @@ async function holdAndRun(
   }
 }
 
-/** Fails if this command was started under a lock that it would wait for. That lock is released only after this command has exited. */
-async function refuseReentry({ environment }: Context, grove: Recipes, path: string, type: LockType, signal: AbortSignal): Promise<void> {
+/**
+ * Fails if this command was started under a conflicting lock, which is released only after this command has exited. Returns true for a
+ * second shared lock, which must not wait: it would wait only for an exclusive lock, which waits for the first.
+ */
+async function checkReentry({ environment }: Context, grove: Recipes, path: string, type: LockType, signal: AbortSignal): Promise<boolean> {
   const znode = environment['GROVE_LOCK_ZNODE'] ?? '';
   const held = environment['GROVE_LOCK_PATH'] === path ? parseLockNode(znode) : null;
-  const { conflicts } = await recipesPackage();
-  if (held === null || !conflicts(held, type) || (await grove.client.exists(znode, { signal })) === null) return;
+  if (held === null || (await grove.client.exists(znode, { signal })) === null) return false;
+  if ((await recipesPackage()).conflicts(held, type)) throw reentryError(path);
+  return type.kind === 'read';
+}
+
+function reentryError(path: string): GroveError {
   const cause = 'this command runs under the same lock, which is not reentrant';
-  throw new GroveError(ErrorCode.BADARGUMENTS, path, `${cause}; to wait for it from a daemon, unset GROVE_LOCK_ZNODE`);
+  return new GroveError(ErrorCode.BADARGUMENTS, path, `${cause}; to wait for it from a daemon, unset GROVE_LOCK_ZNODE`);
 }
 
 /**

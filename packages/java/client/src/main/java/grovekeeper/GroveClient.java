@@ -125,8 +125,9 @@ public final class GroveClient extends Znodes implements AutoCloseable {
     }
 
     private Optional<Lock> acquire(String path, HoldRequest request, Duration wait) throws InterruptedException {
-        if (wait.isPositive()) {
-            core.guard.refuseReentry(path, request);
+        if (wait.isPositive() && core.guard.checkReentry(path, request)) {
+            // A second read lock would wait only for a writer, which waits for the first.
+            return Optional.of(acquire(path, request, Duration.ZERO).orElseThrow(() -> LockGuard.reentry(path)));
         }
         return new Contender(core, path, request).acquire(wait);
     }

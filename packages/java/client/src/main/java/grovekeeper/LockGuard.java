@@ -62,18 +62,27 @@ final class LockGuard {
         return write;
     }
 
-    /** Throws if the request would wait for a lock that the calling thread has acquired. */
-    void refuseReentry(String path, HoldRequest request) {
+    /** Throws if the request conflicts with a lock of the calling thread. Returns true if it is for a second read lock. */
+    boolean checkReentry(String path, HoldRequest request) {
+        boolean isHolder = false;
         for (Lock lock : held) {
             boolean isOwn = lock.acquirer.equals(Thread.currentThread()) && lock.claim.path.equals(path);
-            if (isOwn && lock.claim.isPlainLock() && !canShare(lock.claim.request, request) && lock.isHeld()) {
-                throw GroveException.of(
-                        Code.BADARGUMENTS,
-                        path,
-                        "this thread has acquired the lock already, and locks are not reentrant; pass the first Lock to the "
-                                + "inner code. If another thread closes that Lock, acquire each lock on a new thread");
+            if (isOwn && lock.claim.isPlainLock() && lock.isHeld()) {
+                if (!canShare(lock.claim.request, request)) {
+                    throw reentry(path);
+                }
+                isHolder = true;
             }
         }
+        return isHolder && request.getKind() == HoldKind.HOLD_KIND_READ;
+    }
+
+    static GroveException reentry(String path) {
+        return GroveException.of(
+                Code.BADARGUMENTS,
+                path,
+                "this thread has acquired the lock already, and locks are not reentrant; pass the first Lock to the "
+                        + "inner code. If another thread closes that Lock, acquire each lock on a new thread");
     }
 
     private static boolean canShare(HoldRequest one, HoldRequest other) {
