@@ -132,7 +132,7 @@ export class PathQueue {
     return this.isCurrent && this.policyZxid === this.ports.engine.policyZxid;
   }
 
-  private openWatch({ caller: opener }: CallerAuth): void {
+  private openWatch({ caller: opener = { identities: [] } }: CallerAuth): void {
     const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: WATCHED_EVENT_TYPES, minZxid: 0, ...this.auth };
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(
@@ -140,10 +140,10 @@ export class PathQueue {
       {
         send: (response) => {
           // The first watch response has no events and marks the start of the watch. If a later response has no events, list the children
-          // only if the last listing is at least RELIST_INTERVAL_MS old. That occasional listing detects a revoked READ permission, which
-          // would otherwise go unnoticed because the watch would just stop reporting events.
+          // only if the policy has changed, or the last listing is at least RELIST_INTERVAL_MS old. That occasional listing detects a
+          // changed ACL, for which there is no event.
           const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
-          const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
+          const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS || this.policyZxid !== this.ports.engine.policyZxid;
           if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
           this.isWatching = true;
           this.isCurrent = false;

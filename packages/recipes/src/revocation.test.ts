@@ -178,7 +178,7 @@ test('FollowHolders survives a password change, and ends when the user is remove
   change([annWith('two')]);
   world.held(1, {}, ROOT);
   world.cluster.clock.run(1_000);
-  expect({ lists, ends }).toEqual({ lists: 2, ends: [] });
+  expect({ lists, ends }).toEqual({ lists: 3, ends: [] });
   change([], []);
   world.cluster.clock.run(2_000);
   expect(ends).toEqual([ErrorCode.AUTHFAILED]);
@@ -343,7 +343,7 @@ describe('waiters', () => {
     world.cluster.clock.run(500);
     change([annWith('one')], []);
     if (isReleased) world.held(1, { id: idOf('holder'), token, release: true }, ROOT);
-    world.cluster.clock.run(isReleased ? 100 : 10_000);
+    world.cluster.clock.run(200);
     expect(waiting.answer).toMatchObject({ ok: false, code: ErrorCode.NOAUTH });
   });
 

@@ -56,6 +56,7 @@ export class WatchStream implements ReplayClient {
   private liveFrom = 0;
   private sentMs = this.context.nowMs();
   private sentZxid = -1;
+  private sentPolicy: unknown = null;
 
   constructor(
     private readonly context: Context,
@@ -167,7 +168,9 @@ export class WatchStream implements ReplayClient {
     const intervalMs = bookmarkIntervalMs(this.call.bookmarkIntervalMs ?? 0);
     const progressMs = Math.min(intervalMs, this.streams.progressIntervalMs(this.sentMs));
     const hasAdvanced = this.zxid > this.sentZxid;
-    const dueMs = this.sentMs + (hasAdvanced ? progressMs : intervalMs);
+    // The clients that share a stream check their own permissions, and must do so again after a change of the policy.
+    const isUrgent = this.call.opener !== undefined && this.sentPolicy !== this.context.tree.callers.policy;
+    const dueMs = this.sentMs + (isUrgent ? 0 : hasAdvanced ? progressMs : intervalMs);
     if (dueMs >= nowMs + SLOT_MS) return Math.min(dueMs, (this.sentMs + progressMs >= nowMs + SLOT_MS ? this.sentMs : nowMs) + progressMs);
     // A bookmark that has not advanced tells the client that nothing has changed, which only a caught-up replica knows.
     if (!hasAdvanced && !this.context.lease.allowsLocalReads()) return retryMs(dueMs, nowMs);
@@ -299,6 +302,7 @@ export class WatchStream implements ReplayClient {
     else this.mirror.writeResponse(writer);
     this.sentMs = this.context.nowMs();
     this.sentZxid = zxid;
+    this.sentPolicy = this.context.tree.callers.policy;
     streams.work += writer.byteLength / BYTES_PER_WORK;
     this.sink.send(writer.take());
     streams.backlog.onSent(this.sink, this.sentMs);
