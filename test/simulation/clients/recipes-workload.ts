@@ -7,6 +7,7 @@ import type { SimulatedProcess } from '../environment/simulated-process';
 import { CoordinationWorkload } from './coordination-workload';
 
 const SESSION_MS = 4_000;
+const CUT_OFF_MS = 1.5 * SESSION_MS;
 const FAULT_FREE_MS = 12_000;
 const EXPECTED_ERRORS = ['HoldLostError', 'LOCKEXPIRED', 'SESSIONEXPIRED', 'OUTCOMEUNKNOWN'];
 
@@ -21,6 +22,7 @@ export class RecipesWorkload {
   /** By the path of the lock. */
   readonly monitors = new Map<string, ExclusionMonitor>();
   private readonly started = new Map<string, { readonly recipes: Recipes; readonly cache: Cache }>();
+  private hasCutOffHolder = false;
   private phase: 'running' | 'ending' | 'closed' = 'running';
   private written = 0;
   private readonly coordination = new CoordinationWorkload({
@@ -36,6 +38,7 @@ export class RecipesWorkload {
 
   async start(): Promise<void> {
     await Promise.all(this.processes.map((process) => this.use(process)));
+    await this.cluster.loop.pause(CUT_OFF_MS);
   }
 
   /** Checks the progress and the final state after the faults have ended, and closes the sessions. */
@@ -124,8 +127,14 @@ export class RecipesWorkload {
     this.counts.recipeHolds += 1;
     loop.trace.add(process.name, `acquires ${path} (${kind})`);
     monitor.onClaim(claim);
-    // Sometimes work for a long time, so that a session is suspended in the middle of the work.
-    for (let steps = random.chance(0.05) ? 100 : 1; steps > 0 && hold.isHeld; steps -= 1) {
+    // Changes of the leader prolong sessions, so random faults rarely let a holder's session expire. Each run begins with that case.
+    if (path === '/lock' && !this.hasCutOffHolder) {
+      this.hasCutOffHolder = true;
+      for (const id of this.cluster.ids) process.routes.block(id, loop.nowMs + CUT_OFF_MS);
+    }
+    // Sometimes work for a long time, and always while cut off, so that a session is suspended in the middle of the work.
+    const isCutOff = (): boolean => process.routes.blockedUntilMs(1) > loop.nowMs;
+    for (let steps = random.chance(0.05) ? 100 : 1; (steps > 0 || isCutOff()) && hold.isHeld; steps -= 1) {
       await this.pause(process, 200);
       // This may be the first code to run after the process was paused, before any other timer has fired.
       monitor.check();
