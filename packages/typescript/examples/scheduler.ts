@@ -41,10 +41,11 @@ async function schedule(grove: Recipes, leadership: Hold): Promise<void> {
   let turn = 0;
   while (leadership.isHeld) {
     for (const job of sortedChildren(jobs)) {
+      if (!leadership.isHeld) break;
       const drained = config.get()?.text.split(',') ?? [];
       const available = workers.instances.filter(({ text }) => !drained.includes(text));
       const worker = available[turn % available.length];
-      if (worker === undefined || !leadership.isHeld) break;
+      if (worker === undefined) break;
       turn += 1;
       await assign(grove, leadership, job, worker);
     }

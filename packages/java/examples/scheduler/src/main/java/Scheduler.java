@@ -31,7 +31,13 @@ public record Scheduler(GroveClient grove, String name) {
         var scheduler = new Scheduler(grove, name);
         // After a loss of the leadership, the election interrupts schedule() and campaigns again.
         grove.elect(ELECTION, name.getBytes(UTF_8), scheduler::schedule);
-        scheduler.work();
+        try {
+            scheduler.work();
+        } catch (GroveException error) {
+            if (error.code() != GroveException.Code.CLOSED) { // the shutdown hook has closed the client
+                throw error;
+            }
+        }
     }
 
     /** Assigns the waiting jobs to the workers in turn, until it is interrupted. */
