@@ -16,7 +16,7 @@ test('P12 Hold and the recipes keep their guarantees under faults and evictions,
 
 test.each([
   ['deleted-lock-renewed', 3, /got HELD after its lock node was deleted/],
-  ['validity-exceeded', 3, /hold the lock at the same time|is not greater than the previous token/],
+  ['validity-exceeded', 3, /hold the lock at the same time|is not greater than the previous token|still holds a deleted lock node/],
   ['session-never-suspended', 1, /hold the lock at the same time/],
 ])(
   'detects the planted fault %s',
