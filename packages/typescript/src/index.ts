@@ -58,3 +58,5 @@ export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryP
 export type { PastZnode, RestoreAction, RestoreStep } from '@grove/wire';
 /** @internal */
 export type { ServiceFields, ServiceMethod, ServiceResponse } from './recipe-calls';
+/** @internal */
+export type { RecipeMethod, RecipeResponse } from '@grove/wire';

@@ -10,7 +10,7 @@ import {
 } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { checkOptions } from './argument-checks';
-import type { Auth } from './client-options';
+import { isRenewable, type Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { isPeerPort, watchForMistakes } from './endpoint-mistakes';
@@ -28,7 +28,7 @@ import { watchStreamTypes } from './option-types';
 import { probe } from './silence-probe';
 import { SilenceTimer } from './silence-timer';
 import { SocketMeter } from './socket-meter';
-import { channelCredentials, hasRenewableCredentials, type TlsOptions } from './tls';
+import { channelCredentials, type TlsOptions } from './tls';
 import { serverInfo } from './replica-calls';
 
 /** Half of the 3 s of P13, because a replica can be behind for 1.45 s before it freezes. Replicas send at most two heartbeats per second. */
@@ -423,7 +423,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.disconnect();
     if (this.isDone || this.failure !== null) return;
     // A login that has ended is repeated once. A rejected login is repeated only if the credentials can change.
-    const mayLogIn = error.code === ErrorCode.AUTHFAILED && this.isLive && (this.wasAdmitted || hasRenewableCredentials(this.options));
+    const mayLogIn =
+      error.code === ErrorCode.AUTHFAILED && this.isLive && (this.wasAdmitted || this.options.auth?.some(isRenewable) === true);
     const isForeign = error.code === ErrorCode.WRONGCLUSTER;
     if (!isForeign) this.foreignStreak.reset();
     this.lastError = error;
