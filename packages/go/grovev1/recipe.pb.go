@@ -858,6 +858,11 @@ type TakeItemRequest struct {
 	WaitMs int32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
 	// The ACL of the znodes that the call creates. If empty, they get that of their nearest existing ancestor.
 	Acl []*Acl `protobuf:"bytes,6,rep,name=acl,proto3" json:"acl,omitempty"`
+	// If the attempt fails, and the item has had at least this many, it becomes a dead letter. 0 for unlimited retries.
+	MaxAttempts int32 `protobuf:"varint,7,opt,name=max_attempts,json=maxAttempts,proto3" json:"max_attempts,omitempty"`
+	// The attempt fails if it takes longer than this many milliseconds; 0 for no limit. The worker must stop by then. A
+	// second later, another worker can take the item.
+	ProcessingTimeoutMs int32 `protobuf:"varint,8,opt,name=processing_timeout_ms,json=processingTimeoutMs,proto3" json:"processing_timeout_ms,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -936,6 +941,20 @@ func (x *TakeItemRequest) GetAcl() []*Acl {
 	return nil
 }
 
+func (x *TakeItemRequest) GetMaxAttempts() int32 {
+	if x != nil {
+		return x.MaxAttempts
+	}
+	return 0
+}
+
+func (x *TakeItemRequest) GetProcessingTimeoutMs() int32 {
+	if x != nil {
+		return x.ProcessingTimeoutMs
+	}
+	return 0
+}
+
 func (x *TakeItemRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -966,7 +985,7 @@ type TakeItemResponse struct {
 	Item string `protobuf:"bytes,11,opt,name=item,proto3" json:"item,omitempty"`
 	// The item's data. It is omitted if the request had a token, because the caller then has it already.
 	Data []byte `protobuf:"bytes,12,opt,name=data,proto3" json:"data,omitempty"`
-	// The attempt number, starting at 1. It includes attempts whose worker crashed.
+	// The attempt number, starting at 1. It includes attempts whose worker crashed, but none that were handed back.
 	Attempt       int32 `protobuf:"varint,13,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1224,13 +1243,15 @@ type ReleaseItemRequest struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The ID that was passed to TakeItem. It cannot be used again.
 	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
-	// The token from TakeItem if the work on the item has failed. With 0, no attempt is counted.
+	// The token from TakeItem if the work on the item has failed. With 0, the item is handed back.
 	Token int64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
 	// The backoff after an item's second failure, in milliseconds. It doubles after each further failure, and the first
 	// retry has none. If unset, 100.
 	RetryDelayMs *int64 `protobuf:"varint,4,opt,name=retry_delay_ms,json=retryDelayMs,proto3,oneof" json:"retry_delay_ms,omitempty"`
 	// The longest backoff, in milliseconds. If unset, 60000.
 	MaxRetryDelayMs *int64 `protobuf:"varint,5,opt,name=max_retry_delay_ms,json=maxRetryDelayMs,proto3,oneof" json:"max_retry_delay_ms,omitempty"`
+	// Why the attempt has failed. The first 200 characters are kept, for DescribeQueue.
+	Error string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1302,6 +1323,13 @@ func (x *ReleaseItemRequest) GetMaxRetryDelayMs() int64 {
 	return 0
 }
 
+func (x *ReleaseItemRequest) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 func (x *ReleaseItemRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -1355,6 +1383,480 @@ func (x *ReleaseItemResponse) GetZxid() int64 {
 	return 0
 }
 
+// DescribeQueueRequest asks for the state of a queue.
+type DescribeQueueRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The maximum length of each list in the response, up to 1000; 0 for 20.
+	Limit int32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	// The `next_page_token` of the previous response, to continue `dead_letters`.
+	PageToken []byte `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// Options, as for any read.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribeQueueRequest) Reset() {
+	*x = DescribeQueueRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeQueueRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeQueueRequest) ProtoMessage() {}
+
+func (x *DescribeQueueRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeQueueRequest.ProtoReflect.Descriptor instead.
+func (*DescribeQueueRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *DescribeQueueRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *DescribeQueueRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *DescribeQueueRequest) GetPageToken() []byte {
+	if x != nil {
+		return x.PageToken
+	}
+	return nil
+}
+
+func (x *DescribeQueueRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// QueueItem describes an item that is active, has failed, or is a dead letter.
+type QueueItem struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Identifies the item, as in TakeItemResponse.
+	Item string `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	// The priority, as in PutItemRequest.
+	Priority int32 `protobuf:"varint,2,opt,name=priority,proto3" json:"priority,omitempty"`
+	// The first 200 bytes of the item's data. Empty if the caller may not read the item.
+	DataPrefix []byte `protobuf:"bytes,3,opt,name=data_prefix,json=dataPrefix,proto3" json:"data_prefix,omitempty"`
+	// The size of the item's data, in bytes.
+	DataLength int32 `protobuf:"varint,4,opt,name=data_length,json=dataLength,proto3" json:"data_length,omitempty"`
+	// The number of attempts, including a running one. Attempts by kazoo are not counted.
+	Attempts int32 `protobuf:"varint,5,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	// Why the last failed attempt has failed.
+	Error string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	// When the item entered its state, in milliseconds since the Unix epoch.
+	SinceMs int64 `protobuf:"varint,7,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	// For an active item: its processing deadline, or 0. For a failed item: when its backoff ends.
+	UntilMs int64 `protobuf:"varint,8,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	// For an active item: the client name of its worker, or else its address. For kazoo, it is the worker's ID.
+	Worker string `protobuf:"bytes,9,opt,name=worker,proto3" json:"worker,omitempty"`
+	// For an active item: the session that owns the claim.
+	SessionId     int64 `protobuf:"varint,10,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueItem) Reset() {
+	*x = QueueItem{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueItem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueItem) ProtoMessage() {}
+
+func (x *QueueItem) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueItem.ProtoReflect.Descriptor instead.
+func (*QueueItem) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *QueueItem) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+func (x *QueueItem) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
+func (x *QueueItem) GetDataPrefix() []byte {
+	if x != nil {
+		return x.DataPrefix
+	}
+	return nil
+}
+
+func (x *QueueItem) GetDataLength() int32 {
+	if x != nil {
+		return x.DataLength
+	}
+	return 0
+}
+
+func (x *QueueItem) GetAttempts() int32 {
+	if x != nil {
+		return x.Attempts
+	}
+	return 0
+}
+
+func (x *QueueItem) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *QueueItem) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+func (x *QueueItem) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *QueueItem) GetWorker() string {
+	if x != nil {
+		return x.Worker
+	}
+	return ""
+}
+
+func (x *QueueItem) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+// DescribeQueueResponse is the response to a DescribeQueueRequest.
+type DescribeQueueResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of items that can be taken now.
+	Ready int64 `protobuf:"varint,1,opt,name=ready,proto3" json:"ready,omitempty"`
+	// The number of items that wait for their delay or their backoff.
+	Delayed int64 `protobuf:"varint,2,opt,name=delayed,proto3" json:"delayed,omitempty"`
+	// The number of items that workers hold.
+	Active int64 `protobuf:"varint,3,opt,name=active,proto3" json:"active,omitempty"`
+	// The number of dead letters.
+	Dead int64 `protobuf:"varint,4,opt,name=dead,proto3" json:"dead,omitempty"`
+	// The number of takes that wait for an item, without kazoo's.
+	Waiting int64 `protobuf:"varint,5,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	// The age of the oldest item that is not a dead letter, in milliseconds; 0 if there is none. A delayed item is counted
+	// from the end of its delay.
+	OldestAgeMs int64 `protobuf:"varint,6,opt,name=oldest_age_ms,json=oldestAgeMs,proto3" json:"oldest_age_ms,omitempty"`
+	// The active items, longest-running first.
+	ActiveItems []*QueueItem `protobuf:"bytes,7,rep,name=active_items,json=activeItems,proto3" json:"active_items,omitempty"`
+	// The items that have failed and will be retried, the next ones first.
+	FailedItems []*QueueItem `protobuf:"bytes,8,rep,name=failed_items,json=failedItems,proto3" json:"failed_items,omitempty"`
+	// The dead letters, newest first.
+	DeadLetters []*QueueItem `protobuf:"bytes,9,rep,name=dead_letters,json=deadLetters,proto3" json:"dead_letters,omitempty"`
+	// Set if there are more dead letters.
+	NextPageToken []byte `protobuf:"bytes,10,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// The cluster's time, in milliseconds since the Unix epoch, for comparison with the times of the items.
+	NowMs int64 `protobuf:"varint,11,opt,name=now_ms,json=nowMs,proto3" json:"now_ms,omitempty"`
+	// The zxid of the described state.
+	Zxid          int64 `protobuf:"varint,12,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribeQueueResponse) Reset() {
+	*x = DescribeQueueResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeQueueResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeQueueResponse) ProtoMessage() {}
+
+func (x *DescribeQueueResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeQueueResponse.ProtoReflect.Descriptor instead.
+func (*DescribeQueueResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *DescribeQueueResponse) GetReady() int64 {
+	if x != nil {
+		return x.Ready
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetDelayed() int64 {
+	if x != nil {
+		return x.Delayed
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetActive() int64 {
+	if x != nil {
+		return x.Active
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetDead() int64 {
+	if x != nil {
+		return x.Dead
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetWaiting() int64 {
+	if x != nil {
+		return x.Waiting
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetOldestAgeMs() int64 {
+	if x != nil {
+		return x.OldestAgeMs
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetActiveItems() []*QueueItem {
+	if x != nil {
+		return x.ActiveItems
+	}
+	return nil
+}
+
+func (x *DescribeQueueResponse) GetFailedItems() []*QueueItem {
+	if x != nil {
+		return x.FailedItems
+	}
+	return nil
+}
+
+func (x *DescribeQueueResponse) GetDeadLetters() []*QueueItem {
+	if x != nil {
+		return x.DeadLetters
+	}
+	return nil
+}
+
+func (x *DescribeQueueResponse) GetNextPageToken() []byte {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return nil
+}
+
+func (x *DescribeQueueResponse) GetNowMs() int64 {
+	if x != nil {
+		return x.NowMs
+	}
+	return 0
+}
+
+func (x *DescribeQueueResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
+// RemoveDeadLetterRequest deletes or retries a dead letter.
+type RemoveDeadLetterRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The path of the queue.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The dead letter's `item`, from DescribeQueue.
+	Item string `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`
+	// If true, the same write adds the data to the queue as a new item, with the same priority and no attempts.
+	Retry bool `protobuf:"varint,3,opt,name=retry,proto3" json:"retry,omitempty"`
+	// Options, as for any write. The call is idempotent, so it needs no `request_id`.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemoveDeadLetterRequest) Reset() {
+	*x = RemoveDeadLetterRequest{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemoveDeadLetterRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemoveDeadLetterRequest) ProtoMessage() {}
+
+func (x *RemoveDeadLetterRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemoveDeadLetterRequest.ProtoReflect.Descriptor instead.
+func (*RemoveDeadLetterRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *RemoveDeadLetterRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *RemoveDeadLetterRequest) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+func (x *RemoveDeadLetterRequest) GetRetry() bool {
+	if x != nil {
+		return x.Retry
+	}
+	return false
+}
+
+func (x *RemoveDeadLetterRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// RemoveDeadLetterResponse is the response to a RemoveDeadLetterRequest.
+type RemoveDeadLetterResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// False if there is no such dead letter, for example because an earlier attempt of this call has removed it.
+	Found bool `protobuf:"varint,1,opt,name=found,proto3" json:"found,omitempty"`
+	// A zxid at which the dead letter is gone.
+	Zxid          int64 `protobuf:"varint,2,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemoveDeadLetterResponse) Reset() {
+	*x = RemoveDeadLetterResponse{}
+	mi := &file_grove_v1_recipe_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemoveDeadLetterResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemoveDeadLetterResponse) ProtoMessage() {}
+
+func (x *RemoveDeadLetterResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_recipe_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemoveDeadLetterResponse.ProtoReflect.Descriptor instead.
+func (*RemoveDeadLetterResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *RemoveDeadLetterResponse) GetFound() bool {
+	if x != nil {
+		return x.Found
+	}
+	return false
+}
+
+func (x *RemoveDeadLetterResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
 // EnterBarrierRequest waits for a group to form, or renews the membership.
 type EnterBarrierRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1380,7 +1882,7 @@ type EnterBarrierRequest struct {
 
 func (x *EnterBarrierRequest) Reset() {
 	*x = EnterBarrierRequest{}
-	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	mi := &file_grove_v1_recipe_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1392,7 +1894,7 @@ func (x *EnterBarrierRequest) String() string {
 func (*EnterBarrierRequest) ProtoMessage() {}
 
 func (x *EnterBarrierRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_recipe_proto_msgTypes[13]
+	mi := &file_grove_v1_recipe_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1405,7 +1907,7 @@ func (x *EnterBarrierRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnterBarrierRequest.ProtoReflect.Descriptor instead.
 func (*EnterBarrierRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{13}
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *EnterBarrierRequest) GetPath() string {
@@ -1492,7 +1994,7 @@ type EnterBarrierResponse struct {
 
 func (x *EnterBarrierResponse) Reset() {
 	*x = EnterBarrierResponse{}
-	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	mi := &file_grove_v1_recipe_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1504,7 +2006,7 @@ func (x *EnterBarrierResponse) String() string {
 func (*EnterBarrierResponse) ProtoMessage() {}
 
 func (x *EnterBarrierResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_recipe_proto_msgTypes[14]
+	mi := &file_grove_v1_recipe_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1517,7 +2019,7 @@ func (x *EnterBarrierResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnterBarrierResponse.ProtoReflect.Descriptor instead.
 func (*EnterBarrierResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{14}
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EnterBarrierResponse) GetState() HoldState {
@@ -1602,7 +2104,7 @@ type LeaveBarrierRequest struct {
 
 func (x *LeaveBarrierRequest) Reset() {
 	*x = LeaveBarrierRequest{}
-	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	mi := &file_grove_v1_recipe_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1614,7 +2116,7 @@ func (x *LeaveBarrierRequest) String() string {
 func (*LeaveBarrierRequest) ProtoMessage() {}
 
 func (x *LeaveBarrierRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_recipe_proto_msgTypes[15]
+	mi := &file_grove_v1_recipe_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1627,7 +2129,7 @@ func (x *LeaveBarrierRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaveBarrierRequest.ProtoReflect.Descriptor instead.
 func (*LeaveBarrierRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{15}
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LeaveBarrierRequest) GetPath() string {
@@ -1678,7 +2180,7 @@ type LeaveBarrierResponse struct {
 
 func (x *LeaveBarrierResponse) Reset() {
 	*x = LeaveBarrierResponse{}
-	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	mi := &file_grove_v1_recipe_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +2192,7 @@ func (x *LeaveBarrierResponse) String() string {
 func (*LeaveBarrierResponse) ProtoMessage() {}
 
 func (x *LeaveBarrierResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_recipe_proto_msgTypes[16]
+	mi := &file_grove_v1_recipe_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +2205,7 @@ func (x *LeaveBarrierResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaveBarrierResponse.ProtoReflect.Descriptor instead.
 func (*LeaveBarrierResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{16}
+	return file_grove_v1_recipe_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *LeaveBarrierResponse) GetRemaining() int32 {
@@ -1784,7 +2286,7 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\v\n" +
 	"\t_priority\"%\n" +
 	"\x0fPutItemResponse\x12\x12\n" +
-	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\xcf\x01\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\xa6\x02\n" +
 	"\x0fTakeItemRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x1d\n" +
@@ -1792,7 +2294,9 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"timeout_ms\x18\x03 \x01(\x05R\ttimeoutMs\x12\x14\n" +
 	"\x05token\x18\x04 \x01(\x03R\x05token\x12\x17\n" +
 	"\await_ms\x18\x05 \x01(\x05R\x06waitMs\x12\x1f\n" +
-	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12)\n" +
+	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12!\n" +
+	"\fmax_attempts\x18\a \x01(\x05R\vmaxAttempts\x122\n" +
+	"\x15processing_timeout_ms\x18\b \x01(\x05R\x13processingTimeoutMs\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xb3\x02\n" +
 	"\x10TakeItemResponse\x12)\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x13.grove.v1.HoldStateR\x05state\x12\x14\n" +
@@ -1817,18 +2321,62 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x05parts\x18\x05 \x03(\v2\x13.grove.v1.MultiPartR\x05parts\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"*\n" +
 	"\x14CompleteItemResponse\x12\x12\n" +
-	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\x80\x02\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\x96\x02\n" +
 	"\x12ReleaseItemRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x03R\x05token\x12)\n" +
 	"\x0eretry_delay_ms\x18\x04 \x01(\x03H\x00R\fretryDelayMs\x88\x01\x01\x120\n" +
-	"\x12max_retry_delay_ms\x18\x05 \x01(\x03H\x01R\x0fmaxRetryDelayMs\x88\x01\x01\x12)\n" +
+	"\x12max_retry_delay_ms\x18\x05 \x01(\x03H\x01R\x0fmaxRetryDelayMs\x88\x01\x01\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\x11\n" +
 	"\x0f_retry_delay_msB\x15\n" +
 	"\x13_max_retry_delay_ms\")\n" +
 	"\x13ReleaseItemResponse\x12\x12\n" +
-	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\xed\x01\n" +
+	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\"\x8a\x01\n" +
+	"\x14DescribeQueueRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\x05R\x05limit\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x03 \x01(\fR\tpageToken\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x9c\x02\n" +
+	"\tQueueItem\x12\x12\n" +
+	"\x04item\x18\x01 \x01(\tR\x04item\x12\x1a\n" +
+	"\bpriority\x18\x02 \x01(\x05R\bpriority\x12\x1f\n" +
+	"\vdata_prefix\x18\x03 \x01(\fR\n" +
+	"dataPrefix\x12\x1f\n" +
+	"\vdata_length\x18\x04 \x01(\x05R\n" +
+	"dataLength\x12\x1a\n" +
+	"\battempts\x18\x05 \x01(\x05R\battempts\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x12\x19\n" +
+	"\bsince_ms\x18\a \x01(\x03R\asinceMs\x12\x19\n" +
+	"\buntil_ms\x18\b \x01(\x03R\auntilMs\x12\x16\n" +
+	"\x06worker\x18\t \x01(\tR\x06worker\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\n" +
+	" \x01(\x03R\tsessionId\"\xac\x03\n" +
+	"\x15DescribeQueueResponse\x12\x14\n" +
+	"\x05ready\x18\x01 \x01(\x03R\x05ready\x12\x18\n" +
+	"\adelayed\x18\x02 \x01(\x03R\adelayed\x12\x16\n" +
+	"\x06active\x18\x03 \x01(\x03R\x06active\x12\x12\n" +
+	"\x04dead\x18\x04 \x01(\x03R\x04dead\x12\x18\n" +
+	"\awaiting\x18\x05 \x01(\x03R\awaiting\x12\"\n" +
+	"\roldest_age_ms\x18\x06 \x01(\x03R\voldestAgeMs\x126\n" +
+	"\factive_items\x18\a \x03(\v2\x13.grove.v1.QueueItemR\vactiveItems\x126\n" +
+	"\ffailed_items\x18\b \x03(\v2\x13.grove.v1.QueueItemR\vfailedItems\x126\n" +
+	"\fdead_letters\x18\t \x03(\v2\x13.grove.v1.QueueItemR\vdeadLetters\x12&\n" +
+	"\x0fnext_page_token\x18\n" +
+	" \x01(\fR\rnextPageToken\x12\x15\n" +
+	"\x06now_ms\x18\v \x01(\x03R\x05nowMs\x12\x12\n" +
+	"\x04zxid\x18\f \x01(\x03R\x04zxid\"\x82\x01\n" +
+	"\x17RemoveDeadLetterRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
+	"\x04item\x18\x02 \x01(\tR\x04item\x12\x14\n" +
+	"\x05retry\x18\x03 \x01(\bR\x05retry\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"D\n" +
+	"\x18RemoveDeadLetterResponse\x12\x14\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\x12\x12\n" +
+	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\"\xed\x01\n" +
 	"\x13EnterBarrierRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x1d\n" +
@@ -1872,14 +2420,16 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x16HOLD_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11HOLD_STATE_QUEUED\x10\x01\x12\x13\n" +
 	"\x0fHOLD_STATE_HELD\x10\x02\x12\x13\n" +
-	"\x0fHOLD_STATE_LOST\x10\x032\xd6\x04\n" +
+	"\x0fHOLD_STATE_LOST\x10\x032\x83\x06\n" +
 	"\rRecipeService\x125\n" +
 	"\x04Hold\x12\x15.grove.v1.HoldRequest\x1a\x16.grove.v1.HoldResponse\x12R\n" +
 	"\rFollowHolders\x12\x1e.grove.v1.FollowHoldersRequest\x1a\x1f.grove.v1.FollowHoldersResponse0\x01\x12>\n" +
 	"\aPutItem\x12\x18.grove.v1.PutItemRequest\x1a\x19.grove.v1.PutItemResponse\x12A\n" +
 	"\bTakeItem\x12\x19.grove.v1.TakeItemRequest\x1a\x1a.grove.v1.TakeItemResponse\x12M\n" +
 	"\fCompleteItem\x12\x1d.grove.v1.CompleteItemRequest\x1a\x1e.grove.v1.CompleteItemResponse\x12J\n" +
-	"\vReleaseItem\x12\x1c.grove.v1.ReleaseItemRequest\x1a\x1d.grove.v1.ReleaseItemResponse\x12M\n" +
+	"\vReleaseItem\x12\x1c.grove.v1.ReleaseItemRequest\x1a\x1d.grove.v1.ReleaseItemResponse\x12P\n" +
+	"\rDescribeQueue\x12\x1e.grove.v1.DescribeQueueRequest\x1a\x1f.grove.v1.DescribeQueueResponse\x12Y\n" +
+	"\x10RemoveDeadLetter\x12!.grove.v1.RemoveDeadLetterRequest\x1a\".grove.v1.RemoveDeadLetterResponse\x12M\n" +
 	"\fEnterBarrier\x12\x1d.grove.v1.EnterBarrierRequest\x1a\x1e.grove.v1.EnterBarrierResponse\x12M\n" +
 	"\fLeaveBarrier\x12\x1d.grove.v1.LeaveBarrierRequest\x1a\x1e.grove.v1.LeaveBarrierResponseB#Z!grovekeeper.example/grove/grovev1b\x06proto3"
 
@@ -1896,71 +2446,85 @@ func file_grove_v1_recipe_proto_rawDescGZIP() []byte {
 }
 
 var file_grove_v1_recipe_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_grove_v1_recipe_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_grove_v1_recipe_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_grove_v1_recipe_proto_goTypes = []any{
-	(HoldKind)(0),                 // 0: grove.v1.HoldKind
-	(HoldState)(0),                // 1: grove.v1.HoldState
-	(*HoldRequest)(nil),           // 2: grove.v1.HoldRequest
-	(*HoldResponse)(nil),          // 3: grove.v1.HoldResponse
-	(*FollowHoldersRequest)(nil),  // 4: grove.v1.FollowHoldersRequest
-	(*Holder)(nil),                // 5: grove.v1.Holder
-	(*FollowHoldersResponse)(nil), // 6: grove.v1.FollowHoldersResponse
-	(*PutItemRequest)(nil),        // 7: grove.v1.PutItemRequest
-	(*PutItemResponse)(nil),       // 8: grove.v1.PutItemResponse
-	(*TakeItemRequest)(nil),       // 9: grove.v1.TakeItemRequest
-	(*TakeItemResponse)(nil),      // 10: grove.v1.TakeItemResponse
-	(*CompleteItemRequest)(nil),   // 11: grove.v1.CompleteItemRequest
-	(*CompleteItemResponse)(nil),  // 12: grove.v1.CompleteItemResponse
-	(*ReleaseItemRequest)(nil),    // 13: grove.v1.ReleaseItemRequest
-	(*ReleaseItemResponse)(nil),   // 14: grove.v1.ReleaseItemResponse
-	(*EnterBarrierRequest)(nil),   // 15: grove.v1.EnterBarrierRequest
-	(*EnterBarrierResponse)(nil),  // 16: grove.v1.EnterBarrierResponse
-	(*LeaveBarrierRequest)(nil),   // 17: grove.v1.LeaveBarrierRequest
-	(*LeaveBarrierResponse)(nil),  // 18: grove.v1.LeaveBarrierResponse
-	(*Acl)(nil),                   // 19: grove.v1.Acl
-	(*CallOptions)(nil),           // 20: grove.v1.CallOptions
-	(*MultiPart)(nil),             // 21: grove.v1.MultiPart
+	(HoldKind)(0),                    // 0: grove.v1.HoldKind
+	(HoldState)(0),                   // 1: grove.v1.HoldState
+	(*HoldRequest)(nil),              // 2: grove.v1.HoldRequest
+	(*HoldResponse)(nil),             // 3: grove.v1.HoldResponse
+	(*FollowHoldersRequest)(nil),     // 4: grove.v1.FollowHoldersRequest
+	(*Holder)(nil),                   // 5: grove.v1.Holder
+	(*FollowHoldersResponse)(nil),    // 6: grove.v1.FollowHoldersResponse
+	(*PutItemRequest)(nil),           // 7: grove.v1.PutItemRequest
+	(*PutItemResponse)(nil),          // 8: grove.v1.PutItemResponse
+	(*TakeItemRequest)(nil),          // 9: grove.v1.TakeItemRequest
+	(*TakeItemResponse)(nil),         // 10: grove.v1.TakeItemResponse
+	(*CompleteItemRequest)(nil),      // 11: grove.v1.CompleteItemRequest
+	(*CompleteItemResponse)(nil),     // 12: grove.v1.CompleteItemResponse
+	(*ReleaseItemRequest)(nil),       // 13: grove.v1.ReleaseItemRequest
+	(*ReleaseItemResponse)(nil),      // 14: grove.v1.ReleaseItemResponse
+	(*DescribeQueueRequest)(nil),     // 15: grove.v1.DescribeQueueRequest
+	(*QueueItem)(nil),                // 16: grove.v1.QueueItem
+	(*DescribeQueueResponse)(nil),    // 17: grove.v1.DescribeQueueResponse
+	(*RemoveDeadLetterRequest)(nil),  // 18: grove.v1.RemoveDeadLetterRequest
+	(*RemoveDeadLetterResponse)(nil), // 19: grove.v1.RemoveDeadLetterResponse
+	(*EnterBarrierRequest)(nil),      // 20: grove.v1.EnterBarrierRequest
+	(*EnterBarrierResponse)(nil),     // 21: grove.v1.EnterBarrierResponse
+	(*LeaveBarrierRequest)(nil),      // 22: grove.v1.LeaveBarrierRequest
+	(*LeaveBarrierResponse)(nil),     // 23: grove.v1.LeaveBarrierResponse
+	(*Acl)(nil),                      // 24: grove.v1.Acl
+	(*CallOptions)(nil),              // 25: grove.v1.CallOptions
+	(*MultiPart)(nil),                // 26: grove.v1.MultiPart
 }
 var file_grove_v1_recipe_proto_depIdxs = []int32{
 	0,  // 0: grove.v1.HoldRequest.kind:type_name -> grove.v1.HoldKind
-	19, // 1: grove.v1.HoldRequest.acl:type_name -> grove.v1.Acl
-	20, // 2: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
+	24, // 1: grove.v1.HoldRequest.acl:type_name -> grove.v1.Acl
+	25, // 2: grove.v1.HoldRequest.call:type_name -> grove.v1.CallOptions
 	1,  // 3: grove.v1.HoldResponse.state:type_name -> grove.v1.HoldState
-	20, // 4: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
+	25, // 4: grove.v1.FollowHoldersRequest.call:type_name -> grove.v1.CallOptions
 	5,  // 5: grove.v1.FollowHoldersResponse.holders:type_name -> grove.v1.Holder
-	19, // 6: grove.v1.PutItemRequest.acl:type_name -> grove.v1.Acl
-	20, // 7: grove.v1.PutItemRequest.call:type_name -> grove.v1.CallOptions
-	19, // 8: grove.v1.TakeItemRequest.acl:type_name -> grove.v1.Acl
-	20, // 9: grove.v1.TakeItemRequest.call:type_name -> grove.v1.CallOptions
+	24, // 6: grove.v1.PutItemRequest.acl:type_name -> grove.v1.Acl
+	25, // 7: grove.v1.PutItemRequest.call:type_name -> grove.v1.CallOptions
+	24, // 8: grove.v1.TakeItemRequest.acl:type_name -> grove.v1.Acl
+	25, // 9: grove.v1.TakeItemRequest.call:type_name -> grove.v1.CallOptions
 	1,  // 10: grove.v1.TakeItemResponse.state:type_name -> grove.v1.HoldState
-	21, // 11: grove.v1.CompleteItemRequest.parts:type_name -> grove.v1.MultiPart
-	20, // 12: grove.v1.CompleteItemRequest.call:type_name -> grove.v1.CallOptions
-	20, // 13: grove.v1.ReleaseItemRequest.call:type_name -> grove.v1.CallOptions
-	19, // 14: grove.v1.EnterBarrierRequest.acl:type_name -> grove.v1.Acl
-	20, // 15: grove.v1.EnterBarrierRequest.call:type_name -> grove.v1.CallOptions
-	1,  // 16: grove.v1.EnterBarrierResponse.state:type_name -> grove.v1.HoldState
-	20, // 17: grove.v1.LeaveBarrierRequest.call:type_name -> grove.v1.CallOptions
-	2,  // 18: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
-	4,  // 19: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
-	7,  // 20: grove.v1.RecipeService.PutItem:input_type -> grove.v1.PutItemRequest
-	9,  // 21: grove.v1.RecipeService.TakeItem:input_type -> grove.v1.TakeItemRequest
-	11, // 22: grove.v1.RecipeService.CompleteItem:input_type -> grove.v1.CompleteItemRequest
-	13, // 23: grove.v1.RecipeService.ReleaseItem:input_type -> grove.v1.ReleaseItemRequest
-	15, // 24: grove.v1.RecipeService.EnterBarrier:input_type -> grove.v1.EnterBarrierRequest
-	17, // 25: grove.v1.RecipeService.LeaveBarrier:input_type -> grove.v1.LeaveBarrierRequest
-	3,  // 26: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
-	6,  // 27: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
-	8,  // 28: grove.v1.RecipeService.PutItem:output_type -> grove.v1.PutItemResponse
-	10, // 29: grove.v1.RecipeService.TakeItem:output_type -> grove.v1.TakeItemResponse
-	12, // 30: grove.v1.RecipeService.CompleteItem:output_type -> grove.v1.CompleteItemResponse
-	14, // 31: grove.v1.RecipeService.ReleaseItem:output_type -> grove.v1.ReleaseItemResponse
-	16, // 32: grove.v1.RecipeService.EnterBarrier:output_type -> grove.v1.EnterBarrierResponse
-	18, // 33: grove.v1.RecipeService.LeaveBarrier:output_type -> grove.v1.LeaveBarrierResponse
-	26, // [26:34] is the sub-list for method output_type
-	18, // [18:26] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	26, // 11: grove.v1.CompleteItemRequest.parts:type_name -> grove.v1.MultiPart
+	25, // 12: grove.v1.CompleteItemRequest.call:type_name -> grove.v1.CallOptions
+	25, // 13: grove.v1.ReleaseItemRequest.call:type_name -> grove.v1.CallOptions
+	25, // 14: grove.v1.DescribeQueueRequest.call:type_name -> grove.v1.CallOptions
+	16, // 15: grove.v1.DescribeQueueResponse.active_items:type_name -> grove.v1.QueueItem
+	16, // 16: grove.v1.DescribeQueueResponse.failed_items:type_name -> grove.v1.QueueItem
+	16, // 17: grove.v1.DescribeQueueResponse.dead_letters:type_name -> grove.v1.QueueItem
+	25, // 18: grove.v1.RemoveDeadLetterRequest.call:type_name -> grove.v1.CallOptions
+	24, // 19: grove.v1.EnterBarrierRequest.acl:type_name -> grove.v1.Acl
+	25, // 20: grove.v1.EnterBarrierRequest.call:type_name -> grove.v1.CallOptions
+	1,  // 21: grove.v1.EnterBarrierResponse.state:type_name -> grove.v1.HoldState
+	25, // 22: grove.v1.LeaveBarrierRequest.call:type_name -> grove.v1.CallOptions
+	2,  // 23: grove.v1.RecipeService.Hold:input_type -> grove.v1.HoldRequest
+	4,  // 24: grove.v1.RecipeService.FollowHolders:input_type -> grove.v1.FollowHoldersRequest
+	7,  // 25: grove.v1.RecipeService.PutItem:input_type -> grove.v1.PutItemRequest
+	9,  // 26: grove.v1.RecipeService.TakeItem:input_type -> grove.v1.TakeItemRequest
+	11, // 27: grove.v1.RecipeService.CompleteItem:input_type -> grove.v1.CompleteItemRequest
+	13, // 28: grove.v1.RecipeService.ReleaseItem:input_type -> grove.v1.ReleaseItemRequest
+	15, // 29: grove.v1.RecipeService.DescribeQueue:input_type -> grove.v1.DescribeQueueRequest
+	18, // 30: grove.v1.RecipeService.RemoveDeadLetter:input_type -> grove.v1.RemoveDeadLetterRequest
+	20, // 31: grove.v1.RecipeService.EnterBarrier:input_type -> grove.v1.EnterBarrierRequest
+	22, // 32: grove.v1.RecipeService.LeaveBarrier:input_type -> grove.v1.LeaveBarrierRequest
+	3,  // 33: grove.v1.RecipeService.Hold:output_type -> grove.v1.HoldResponse
+	6,  // 34: grove.v1.RecipeService.FollowHolders:output_type -> grove.v1.FollowHoldersResponse
+	8,  // 35: grove.v1.RecipeService.PutItem:output_type -> grove.v1.PutItemResponse
+	10, // 36: grove.v1.RecipeService.TakeItem:output_type -> grove.v1.TakeItemResponse
+	12, // 37: grove.v1.RecipeService.CompleteItem:output_type -> grove.v1.CompleteItemResponse
+	14, // 38: grove.v1.RecipeService.ReleaseItem:output_type -> grove.v1.ReleaseItemResponse
+	17, // 39: grove.v1.RecipeService.DescribeQueue:output_type -> grove.v1.DescribeQueueResponse
+	19, // 40: grove.v1.RecipeService.RemoveDeadLetter:output_type -> grove.v1.RemoveDeadLetterResponse
+	21, // 41: grove.v1.RecipeService.EnterBarrier:output_type -> grove.v1.EnterBarrierResponse
+	23, // 42: grove.v1.RecipeService.LeaveBarrier:output_type -> grove.v1.LeaveBarrierResponse
+	33, // [33:43] is the sub-list for method output_type
+	23, // [23:33] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_recipe_proto_init() }
@@ -1978,7 +2542,7 @@ func file_grove_v1_recipe_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_grove_v1_recipe_proto_rawDesc), len(file_grove_v1_recipe_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   17,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,14 +21,16 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	RecipeService_Hold_FullMethodName          = "/grove.v1.RecipeService/Hold"
-	RecipeService_FollowHolders_FullMethodName = "/grove.v1.RecipeService/FollowHolders"
-	RecipeService_PutItem_FullMethodName       = "/grove.v1.RecipeService/PutItem"
-	RecipeService_TakeItem_FullMethodName      = "/grove.v1.RecipeService/TakeItem"
-	RecipeService_CompleteItem_FullMethodName  = "/grove.v1.RecipeService/CompleteItem"
-	RecipeService_ReleaseItem_FullMethodName   = "/grove.v1.RecipeService/ReleaseItem"
-	RecipeService_EnterBarrier_FullMethodName  = "/grove.v1.RecipeService/EnterBarrier"
-	RecipeService_LeaveBarrier_FullMethodName  = "/grove.v1.RecipeService/LeaveBarrier"
+	RecipeService_Hold_FullMethodName             = "/grove.v1.RecipeService/Hold"
+	RecipeService_FollowHolders_FullMethodName    = "/grove.v1.RecipeService/FollowHolders"
+	RecipeService_PutItem_FullMethodName          = "/grove.v1.RecipeService/PutItem"
+	RecipeService_TakeItem_FullMethodName         = "/grove.v1.RecipeService/TakeItem"
+	RecipeService_CompleteItem_FullMethodName     = "/grove.v1.RecipeService/CompleteItem"
+	RecipeService_ReleaseItem_FullMethodName      = "/grove.v1.RecipeService/ReleaseItem"
+	RecipeService_DescribeQueue_FullMethodName    = "/grove.v1.RecipeService/DescribeQueue"
+	RecipeService_RemoveDeadLetter_FullMethodName = "/grove.v1.RecipeService/RemoveDeadLetter"
+	RecipeService_EnterBarrier_FullMethodName     = "/grove.v1.RecipeService/EnterBarrier"
+	RecipeService_LeaveBarrier_FullMethodName     = "/grove.v1.RecipeService/LeaveBarrier"
 )
 
 // RecipeServiceClient is the client API for RecipeService service.
@@ -65,8 +67,14 @@ type RecipeServiceClient interface {
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
 	// the error names it as for Multi, nothing changes, and the item is still held.
 	CompleteItem(ctx context.Context, in *CompleteItemRequest, opts ...grpc.CallOption) (*CompleteItemResponse, error)
-	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
+	// ReleaseItem ends a take without completing the item. With the take's `token`, the attempt has failed. Without it, the
+	// item is handed back, which counts as no attempt, or the caller stops waiting. It succeeds if nothing is held.
 	ReleaseItem(ctx context.Context, in *ReleaseItemRequest, opts ...grpc.CallOption) (*ReleaseItemResponse, error)
+	// DescribeQueue returns the state of a queue. Its cost does not depend on the number of waiting items. Requires READ on
+	// the path and its children. Fails with NONODE if the path is not a queue.
+	DescribeQueue(ctx context.Context, in *DescribeQueueRequest, opts ...grpc.CallOption) (*DescribeQueueResponse, error)
+	// RemoveDeadLetter deletes a dead letter, or moves it back into its queue. Requires the permissions of TakeItem.
+	RemoveDeadLetter(ctx context.Context, in *RemoveDeadLetterRequest, opts ...grpc.CallOption) (*RemoveDeadLetterResponse, error)
 	// EnterBarrier joins a double barrier. Repeat the call like Hold. The state is HELD once `members` callers are present
 	// together. They then form a group, and later callers wait for the next group.
 	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
@@ -153,6 +161,26 @@ func (c *recipeServiceClient) ReleaseItem(ctx context.Context, in *ReleaseItemRe
 	return out, nil
 }
 
+func (c *recipeServiceClient) DescribeQueue(ctx context.Context, in *DescribeQueueRequest, opts ...grpc.CallOption) (*DescribeQueueResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DescribeQueueResponse)
+	err := c.cc.Invoke(ctx, RecipeService_DescribeQueue_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *recipeServiceClient) RemoveDeadLetter(ctx context.Context, in *RemoveDeadLetterRequest, opts ...grpc.CallOption) (*RemoveDeadLetterResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RemoveDeadLetterResponse)
+	err := c.cc.Invoke(ctx, RecipeService_RemoveDeadLetter_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *recipeServiceClient) EnterBarrier(ctx context.Context, in *EnterBarrierRequest, opts ...grpc.CallOption) (*EnterBarrierResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(EnterBarrierResponse)
@@ -207,8 +235,14 @@ type RecipeServiceServer interface {
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
 	// the error names it as for Multi, nothing changes, and the item is still held.
 	CompleteItem(context.Context, *CompleteItemRequest) (*CompleteItemResponse, error)
-	// ReleaseItem returns a held item to the queue as failed, or stops waiting for one. It succeeds if neither applies.
+	// ReleaseItem ends a take without completing the item. With the take's `token`, the attempt has failed. Without it, the
+	// item is handed back, which counts as no attempt, or the caller stops waiting. It succeeds if nothing is held.
 	ReleaseItem(context.Context, *ReleaseItemRequest) (*ReleaseItemResponse, error)
+	// DescribeQueue returns the state of a queue. Its cost does not depend on the number of waiting items. Requires READ on
+	// the path and its children. Fails with NONODE if the path is not a queue.
+	DescribeQueue(context.Context, *DescribeQueueRequest) (*DescribeQueueResponse, error)
+	// RemoveDeadLetter deletes a dead letter, or moves it back into its queue. Requires the permissions of TakeItem.
+	RemoveDeadLetter(context.Context, *RemoveDeadLetterRequest) (*RemoveDeadLetterResponse, error)
 	// EnterBarrier joins a double barrier. Repeat the call like Hold. The state is HELD once `members` callers are present
 	// together. They then form a group, and later callers wait for the next group.
 	// Requires READ, WRITE, CREATE and DELETE on the path and below it.
@@ -243,6 +277,12 @@ func (UnimplementedRecipeServiceServer) CompleteItem(context.Context, *CompleteI
 }
 func (UnimplementedRecipeServiceServer) ReleaseItem(context.Context, *ReleaseItemRequest) (*ReleaseItemResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ReleaseItem not implemented")
+}
+func (UnimplementedRecipeServiceServer) DescribeQueue(context.Context, *DescribeQueueRequest) (*DescribeQueueResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DescribeQueue not implemented")
+}
+func (UnimplementedRecipeServiceServer) RemoveDeadLetter(context.Context, *RemoveDeadLetterRequest) (*RemoveDeadLetterResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RemoveDeadLetter not implemented")
 }
 func (UnimplementedRecipeServiceServer) EnterBarrier(context.Context, *EnterBarrierRequest) (*EnterBarrierResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method EnterBarrier not implemented")
@@ -372,6 +412,42 @@ func _RecipeService_ReleaseItem_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _RecipeService_DescribeQueue_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DescribeQueueRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).DescribeQueue(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_DescribeQueue_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).DescribeQueue(ctx, req.(*DescribeQueueRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _RecipeService_RemoveDeadLetter_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RemoveDeadLetterRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RecipeServiceServer).RemoveDeadLetter(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: RecipeService_RemoveDeadLetter_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RecipeServiceServer).RemoveDeadLetter(ctx, req.(*RemoveDeadLetterRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _RecipeService_EnterBarrier_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(EnterBarrierRequest)
 	if err := dec(in); err != nil {
@@ -434,6 +510,14 @@ var RecipeService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ReleaseItem",
 			Handler:    _RecipeService_ReleaseItem_Handler,
+		},
+		{
+			MethodName: "DescribeQueue",
+			Handler:    _RecipeService_DescribeQueue_Handler,
+		},
+		{
+			MethodName: "RemoveDeadLetter",
+			Handler:    _RecipeService_RemoveDeadLetter_Handler,
 		},
 		{
 			MethodName: "EnterBarrier",
