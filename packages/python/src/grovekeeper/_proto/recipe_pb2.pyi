@@ -154,13 +154,15 @@ class PutItemResponse(_message.Message):
     def __init__(self, zxid: _Optional[int] = ...) -> None: ...
 
 class TakeItemRequest(_message.Message):
-    __slots__ = ("path", "id", "timeout_ms", "token", "wait_ms", "acl", "call")
+    __slots__ = ("path", "id", "timeout_ms", "token", "wait_ms", "acl", "max_attempts", "processing_timeout_ms", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
     ACL_FIELD_NUMBER: _ClassVar[int]
+    MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    PROCESSING_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     id: str
@@ -168,8 +170,10 @@ class TakeItemRequest(_message.Message):
     token: int
     wait_ms: int
     acl: _containers.RepeatedCompositeFieldContainer[_coordination_pb2.Acl]
+    max_attempts: int
+    processing_timeout_ms: int
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., timeout_ms: _Optional[int] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[_coordination_pb2.Acl, _Mapping]]] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., timeout_ms: _Optional[int] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[_coordination_pb2.Acl, _Mapping]]] = ..., max_attempts: _Optional[int] = ..., processing_timeout_ms: _Optional[int] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class TakeItemResponse(_message.Message):
     __slots__ = ("state", "token", "valid_ms", "reason", "znode", "session_id", "zxid", "next_call_ms", "item", "data", "attempt")
@@ -220,26 +224,112 @@ class CompleteItemResponse(_message.Message):
     def __init__(self, zxid: _Optional[int] = ...) -> None: ...
 
 class ReleaseItemRequest(_message.Message):
-    __slots__ = ("path", "id", "token", "retry_delay_ms", "max_retry_delay_ms", "call")
+    __slots__ = ("path", "id", "token", "retry_delay_ms", "max_retry_delay_ms", "error", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     RETRY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     MAX_RETRY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     id: str
     token: int
     retry_delay_ms: int
     max_retry_delay_ms: int
+    error: str
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., token: _Optional[int] = ..., retry_delay_ms: _Optional[int] = ..., max_retry_delay_ms: _Optional[int] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., token: _Optional[int] = ..., retry_delay_ms: _Optional[int] = ..., max_retry_delay_ms: _Optional[int] = ..., error: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class ReleaseItemResponse(_message.Message):
     __slots__ = ("zxid",)
     ZXID_FIELD_NUMBER: _ClassVar[int]
     zxid: int
     def __init__(self, zxid: _Optional[int] = ...) -> None: ...
+
+class DescribeQueueRequest(_message.Message):
+    __slots__ = ("path", "limit", "page_token", "call")
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CALL_FIELD_NUMBER: _ClassVar[int]
+    path: str
+    limit: int
+    page_token: bytes
+    call: _coordination_pb2.CallOptions
+    def __init__(self, path: _Optional[str] = ..., limit: _Optional[int] = ..., page_token: _Optional[bytes] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+
+class QueueItem(_message.Message):
+    __slots__ = ("item", "priority", "data_prefix", "data_length", "attempts", "error", "since_ms", "until_ms", "worker", "session_id")
+    ITEM_FIELD_NUMBER: _ClassVar[int]
+    PRIORITY_FIELD_NUMBER: _ClassVar[int]
+    DATA_PREFIX_FIELD_NUMBER: _ClassVar[int]
+    DATA_LENGTH_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    SINCE_MS_FIELD_NUMBER: _ClassVar[int]
+    UNTIL_MS_FIELD_NUMBER: _ClassVar[int]
+    WORKER_FIELD_NUMBER: _ClassVar[int]
+    SESSION_ID_FIELD_NUMBER: _ClassVar[int]
+    item: str
+    priority: int
+    data_prefix: bytes
+    data_length: int
+    attempts: int
+    error: str
+    since_ms: int
+    until_ms: int
+    worker: str
+    session_id: int
+    def __init__(self, item: _Optional[str] = ..., priority: _Optional[int] = ..., data_prefix: _Optional[bytes] = ..., data_length: _Optional[int] = ..., attempts: _Optional[int] = ..., error: _Optional[str] = ..., since_ms: _Optional[int] = ..., until_ms: _Optional[int] = ..., worker: _Optional[str] = ..., session_id: _Optional[int] = ...) -> None: ...
+
+class DescribeQueueResponse(_message.Message):
+    __slots__ = ("ready", "delayed", "active", "dead", "waiting", "oldest_age_ms", "active_items", "failed_items", "dead_letters", "next_page_token", "now_ms", "zxid")
+    READY_FIELD_NUMBER: _ClassVar[int]
+    DELAYED_FIELD_NUMBER: _ClassVar[int]
+    ACTIVE_FIELD_NUMBER: _ClassVar[int]
+    DEAD_FIELD_NUMBER: _ClassVar[int]
+    WAITING_FIELD_NUMBER: _ClassVar[int]
+    OLDEST_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    ACTIVE_ITEMS_FIELD_NUMBER: _ClassVar[int]
+    FAILED_ITEMS_FIELD_NUMBER: _ClassVar[int]
+    DEAD_LETTERS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    NOW_MS_FIELD_NUMBER: _ClassVar[int]
+    ZXID_FIELD_NUMBER: _ClassVar[int]
+    ready: int
+    delayed: int
+    active: int
+    dead: int
+    waiting: int
+    oldest_age_ms: int
+    active_items: _containers.RepeatedCompositeFieldContainer[QueueItem]
+    failed_items: _containers.RepeatedCompositeFieldContainer[QueueItem]
+    dead_letters: _containers.RepeatedCompositeFieldContainer[QueueItem]
+    next_page_token: bytes
+    now_ms: int
+    zxid: int
+    def __init__(self, ready: _Optional[int] = ..., delayed: _Optional[int] = ..., active: _Optional[int] = ..., dead: _Optional[int] = ..., waiting: _Optional[int] = ..., oldest_age_ms: _Optional[int] = ..., active_items: _Optional[_Iterable[_Union[QueueItem, _Mapping]]] = ..., failed_items: _Optional[_Iterable[_Union[QueueItem, _Mapping]]] = ..., dead_letters: _Optional[_Iterable[_Union[QueueItem, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ..., now_ms: _Optional[int] = ..., zxid: _Optional[int] = ...) -> None: ...
+
+class RemoveDeadLetterRequest(_message.Message):
+    __slots__ = ("path", "item", "retry", "call")
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    ITEM_FIELD_NUMBER: _ClassVar[int]
+    RETRY_FIELD_NUMBER: _ClassVar[int]
+    CALL_FIELD_NUMBER: _ClassVar[int]
+    path: str
+    item: str
+    retry: bool
+    call: _coordination_pb2.CallOptions
+    def __init__(self, path: _Optional[str] = ..., item: _Optional[str] = ..., retry: _Optional[bool] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+
+class RemoveDeadLetterResponse(_message.Message):
+    __slots__ = ("found", "zxid")
+    FOUND_FIELD_NUMBER: _ClassVar[int]
+    ZXID_FIELD_NUMBER: _ClassVar[int]
+    found: bool
+    zxid: int
+    def __init__(self, found: _Optional[bool] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class EnterBarrierRequest(_message.Message):
     __slots__ = ("path", "id", "timeout_ms", "token", "wait_ms", "acl", "members", "call")
