@@ -16,6 +16,7 @@ import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
 import { queueCostScenarios } from './scenarios/queue-cost';
+import { queueScenarios } from './scenarios/queues';
 import { reentrancyScenarios } from './scenarios/reentrancy';
 import { sessionScenarios } from './scenarios/sessions';
 import { treeScenarios } from './scenarios/tree';
@@ -41,6 +42,7 @@ const table: Scenarios = {
   ...waitScenarios,
   ...lockSessionScenarios,
   ...coordinationScenarios,
+  ...queueScenarios,
   ...lockCostScenarios,
   ...queueCostScenarios,
   ...chrootScenarios,

@@ -64,6 +64,11 @@ export interface LockRequest extends AtPath {
   waitMs?: number;
 }
 
+interface TakeRequest extends AtPath {
+  maxAttempts?: number;
+  processingTimeoutMs?: number;
+}
+
 export type PipelinedOperation = { timeoutMs?: number; unobserved?: boolean } & (
   | ({ op: 'getData' | 'exists'; linearizable?: boolean } & AtPath)
   | ({ op: 'create' | 'put' } & WithData)
@@ -121,7 +126,9 @@ export interface ClientOperations {
   contend: [AtPath & { waiters: number }, { acquired: number; overlaps: number }];
   register: [WithData, object];
   queuePut: [WithData & { priority?: number; delayMs?: number }, object];
-  queueTake: [AtPath, { data: string; attempt: number }];
+  queueTake: [TakeRequest, { data: string; attempt: number }];
+  queueWork: [TakeRequest & { concurrency: number; stopTimeoutMs: number }, object];
+  stopWork: [object, object];
   barrierCreate: [AtPath, object];
   barrierRemove: [AtPath, object];
   barrierWait: [AtPath, object];
@@ -139,6 +146,8 @@ export interface HandleResults {
   stop: object;
   release: object;
   reject: object;
+  handBack: object;
+  cancelTake: object;
 }
 
 export interface ErrorReport {
@@ -163,5 +172,6 @@ export type Notification =
   | { readonly event: 'state'; readonly state: string }
   | { readonly event: 'leading'; readonly token: number }
   | { readonly event: 'leader'; readonly leader: { readonly data: string; readonly token: number } | null }
+  | { readonly event: 'job'; readonly data: string; readonly attempt: number }
   | { readonly event: 'failed'; readonly error: ErrorReport }
-  | { readonly event: 'lost' | 'ended' | 'sessionLost' | 'held' | 'interrupted' };
+  | { readonly event: 'lost' | 'ended' | 'sessionLost' | 'held' | 'interrupted' | 'workError' | 'workEnded' };

@@ -103,16 +103,24 @@ export const accessScenarios: Scenarios = {
     await client.call('create', { path: `${path}/more`, data: '' });
   }),
 
-  'a full quota fails writes and locks at once, and leaves no lock node': async ({ admin, client, root: path }) => {
+  'a full quota fails writes at once, but admits locks, registrations and takes from a queue': async ({ admin, client, root: path }) => {
+    const queue = { path: `${path}/queue` };
+    await client.call('queuePut', { ...queue, data: 'job' });
     await admin.setQuota(path, { countHard: 2, bytesHard: 10 });
-    await client.call('create', { path: `${path}/locks`, data: 'abc' });
     await failure(client.call('create', { path: `${path}/more`, data: '' }), 'QUOTAEXCEEDED');
     await failure(client.call('put', { path, data: 'more than ten bytes' }), 'QUOTAEXCEEDED');
-    await failure(client.open('lock', { path: `${path}/locks` }), 'QUOTAEXCEEDED');
-    await failure(client.open('register', { path: `${path}/locks`, data: '' }), 'QUOTAEXCEEDED');
+    await failure(client.call('queuePut', { ...queue, data: '' }), 'QUOTAEXCEEDED');
+    const held = [
+      await client.open('register', { path: `${path}/service`, data: 'worker-1.example:8080' }),
+      await client.open('lock', { path: `${path}/lock` }),
+      await client.open('lock', { path: `${path}/permits`, kind: 'semaphore', permits: 2 }),
+      await client.open('lock', { path: `${path}/election`, kind: 'leader', data: 'worker-1' }),
+    ];
+    await (await client.open('queueTake', queue)).ask('reject');
+    for (const each of [await client.open('queueTake', queue), ...held]) await each.ask('release');
+    expect(await childCount(admin, `${queue.path}/entries`)).toBe(0);
     await admin.removeQuota(path);
     await client.call('create', { path: `${path}/more`, data: '' });
-    expect(await childCount(admin, `${path}/locks`)).toBe(0);
   },
 
   'connects with TLS and with mutual TLS': async ({ clusters: { secure, file }, connect, root }) => {

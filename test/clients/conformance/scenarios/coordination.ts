@@ -21,7 +21,7 @@ export const coordinationScenarios: Scenarios = {
     expect((await worker.open('queueTake', { path })).result).toMatchObject({ data: 'first', attempt: 2 });
     await worker.call('close', {});
     const last = await client.open('queueTake', { path });
-    expect(last.result).toMatchObject({ data: 'first', attempt: 3 });
+    expect(last.result).toMatchObject({ data: 'first', attempt: 2 });
     await last.ask('release');
     await failure(client.open('queueTake', { path, timeoutMs: WAITING_MS }), 'TIMEOUT');
     const waiting = client.open('queueTake', { path });

@@ -40,10 +40,6 @@ export const lockLossScenarios: Scenarios = {
       semaphore: (path) => client.open('lock', { path, kind: 'semaphore', permits: 2 }),
       leader: (path) => client.open('lock', { path, kind: 'leader' }),
       member: (path) => client.open('doubleBarrier', { path, count: 1 }),
-      item: async (path) => {
-        await client.call('queuePut', { path, data: '' });
-        return client.open('queueTake', { path });
-      },
     };
     const write = (): Promise<string> => client.call('put', { path: root, data: '' }).then(() => 'applied', String);
     for (const [name, hold] of Object.entries(holds)) {
@@ -55,7 +51,6 @@ export const lockLossScenarios: Scenarios = {
       await failure(held.ask('release'), 'LOCKLOST');
       expect([name, await write()]).toEqual([name, 'applied']);
     }
-    expect((await client.open('queueTake', { path: `${root}/item` })).result.attempt).toBe(2);
   },
 
   'P12: a lock is lost if its lock node becomes unreadable': async ({ admin, connect, root: path }) => {

@@ -6,7 +6,7 @@ import type { recipeHandlers } from './recipes';
 
 type TreeOperation = Exclude<
   keyof ClientOperations,
-  'close' | 'pipeline' | 'polledWatch' | keyof typeof recipeHandlers | keyof typeof coordinationHandlers
+  'close' | 'queueWork' | 'stopWork' | 'pipeline' | 'polledWatch' | keyof typeof recipeHandlers | keyof typeof coordinationHandlers
 >;
 
 function freshness({ linearizable, minZxid }: ClientOperations['getData'][0], signal: AbortSignal): FreshnessOptions {
