@@ -1,5 +1,5 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
-import type { PolicyView } from '@grove/tree';
+import type { ItemOrder, PolicyView } from '@grove/tree';
 import type {
   ErrorCause,
   ClusterIdentity,
@@ -27,7 +27,7 @@ export interface Caller {
   readonly identities: readonly string[];
   /** The client's host:port, for display. */
   readonly address?: string;
-  /** The name that the client chose for itself. It is for display only: never log it in an entry, or base a decision on it. */
+  /** The name that the client chose for itself. It is for display only: never base a decision on it. */
   readonly name?: string;
   /** The client's protocol, if it is not Grove's own. */
   readonly protocol?: 'zookeeper';
@@ -160,8 +160,8 @@ export interface UnaryCall {
   readonly isExempt?: boolean;
   /** True if the call is accepted even from an anonymous caller. Permissions still apply. It must never be set from a request. */
   readonly isOwn?: boolean;
-  /** As in `StreamOptions`. It must never be set from a request. */
-  readonly quotaWarnsOnly?: boolean;
+  /** True for a write that draining a queue needs, which no quota or resource pressure refuses. It must never be set from a request. */
+  readonly isForTake?: boolean;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
@@ -358,6 +358,12 @@ export interface DiagnosisApi {
   stat(path: string): Stat | null;
   /** Like `stat`, for any read. Returns null if the read fails. */
   read<Read extends Operation & { readonly type: UnaryKind }>(operation: Read): ResultOf<Read['type']> | null;
+  /** Like `stat`, for the first bytes of a znode's data. They are empty if it does not exist. */
+  dataPrefix(path: string, bytes: number): Uint8Array;
+  /** Returns the order of a work queue's items, or undefined if it has none. The result is valid until the next entry is applied. */
+  itemOrder(path: string): ItemOrder | undefined;
+  /** Returns the used share of the memory in which clients can still coordinate under resource pressure. */
+  reserveUsedShare(): number;
   /** Returns an estimate of the time that a write would get now. It is not ahead of the leader's clock. */
   clusterTimeMs(): number;
   /** Like `stat`, for the names of the children that were created up to `zxid`. */

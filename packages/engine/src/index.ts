@@ -14,5 +14,5 @@ export { beginRecoveredCluster, readDataDir, savedStateLoader, stateMarksOf } fr
 export type { RescuedState, RescuedDataDir, StateMarks } from './startup/new-cluster';
 export { bookmarkIntervalMs } from './watches/watch-call';
 export type { Inspection } from './administration/inspection';
-export type { AuditedOperation, Principal } from '@grove/tree';
+export type { AuditedOperation, ItemOrder, ItemRef, Principal } from '@grove/tree';
 export { CREATED_PARENTS_MAX } from '@grove/tree';

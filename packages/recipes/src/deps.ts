@@ -1,11 +1,10 @@
 import type { MemberIndex } from './member-index';
-import type { LiveIndexes } from './live-index';
+import type { Index, LiveIndexes } from './live-index';
 import type { LockNodeCache } from './lock-node-cache';
 import type { LockNodeCreator } from './lock-node-creator';
 import type { PathQueues } from './path-queues';
 import type { RecipeServicePorts } from './ports';
 import type { TreeCalls } from './tree-calls';
-import type { ItemIndex } from './work-queue/item-index';
 
 /** Dependencies shared by all calls on a replica. */
 export interface RecipeServiceDeps {
@@ -14,6 +13,6 @@ export interface RecipeServiceDeps {
   readonly queues: PathQueues;
   readonly nodeCreator: LockNodeCreator;
   readonly nodeCache: LockNodeCache;
-  readonly items: LiveIndexes<ItemIndex>;
+  readonly items: LiveIndexes<Index>;
   readonly barriers: LiveIndexes<MemberIndex>;
 }

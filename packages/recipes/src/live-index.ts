@@ -8,7 +8,7 @@ export interface Index {
   /** The znodes whose children are indexed. */
   readonly directories: readonly string[];
   /** Records the current Stat of a child, which is null if the child does not exist. */
-  apply(directory: string, name: string, stat: Stat | null): void;
+  apply?(directory: string, name: string, stat: Stat | null): void;
   /** Returns how soon the passing of time alone can end a wait. */
   wakeInMs?(): number;
 }
@@ -129,7 +129,7 @@ export class LiveIndex<I extends Index> {
     const listing = this.unlisted.pop();
     if (listing !== undefined) {
       const page = diagnosis.read({ type: 'getChildren', ...listing, watch: false, pageSize: ZNODES_PER_TICK, withStat: true });
-      for (const { name, stat } of page?.entries ?? []) this.index.apply(listing.path, name, stat);
+      for (const { name, stat } of page?.entries ?? []) this.index.apply?.(listing.path, name, stat);
       this.znodes += page?.entries?.length ?? 0;
       if (page?.nextPageToken !== undefined) this.unlisted.push({ path: listing.path, pageToken: page.nextPageToken });
       return true;
@@ -146,7 +146,8 @@ export class LiveIndex<I extends Index> {
   private read(path: string): void {
     const at = path.lastIndexOf('/');
     const directory = path.slice(0, at);
-    if (this.index.directories.includes(directory)) this.index.apply(directory, path.slice(at + 1), this.ports.engine.diagnosis.stat(path));
+    if (this.index.directories.includes(directory))
+      this.index.apply?.(directory, path.slice(at + 1), this.ports.engine.diagnosis.stat(path));
     this.znodes += 1;
   }
 

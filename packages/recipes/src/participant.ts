@@ -20,9 +20,10 @@ import { asAuthenticated, type CallerAuth, type Result, type SessionKey } from '
 import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
 
-type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'id' | 'call'>;
+/** A call without an ID gets no znode. */
+type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'call'> & { readonly id?: string };
 /** The options of the create of the caller's znode. */
-type NodeOptions = Pick<CreateRequest, 'acl' | 'parents' | 'data'> & Pick<CallDetails, 'quotaWarnsOnly'>;
+type NodeOptions = Pick<CreateRequest, 'acl' | 'parents' | 'data'> & Pick<CallDetails, 'isForTake'>;
 type WaitRequest = Pick<RecipeRequest<'TakeItem'>, 'timeoutMs' | 'token' | 'waitMs'>;
 
 /** The errors of a conditional write whose condition no longer holds. */
@@ -48,7 +49,7 @@ export class Participant {
     private auth: CallerAuth,
     znodeOf: (prefix: string) => string,
   ) {
-    const { path, id, call } = request;
+    const { path, id = '', call } = request;
     this.keys = deriveLockNodeKeys(path, id);
     this.znode = znodeOf(this.keys.prefix);
     this.arrivedMs = deps.ports.clock.nowMs();
@@ -59,7 +60,7 @@ export class Participant {
   *authenticate(): Task<void> {
     const { own, auth, request } = this;
     const { engine } = this.deps.ports;
-    refuse(idProblem(request.id));
+    if (request.id !== undefined) refuse(idProblem(request.id));
     check(/^(\/[^/]+)+$/.test(request.path), 'the path must start with / and must not end with /, for example /queues/mail');
     const identities = yield* valueOf<readonly string[]>((done) =>
       own === undefined
@@ -67,6 +68,16 @@ export class Participant {
         : engine.authenticateInSession(own, auth.caller, auth.credentials, done),
     );
     this.auth = asAuthenticated(auth, identities);
+  }
+
+  /** The time since the call arrived. */
+  get elapsedMs(): number {
+    return this.deps.ports.clock.nowMs() - this.arrivedMs;
+  }
+
+  /** The caller's client name, or else its address. */
+  get name(): string {
+    return this.auth.caller?.name ?? this.auth.caller?.address ?? '';
   }
 
   /** Returns a znode's Stat on this replica, without checking permissions. */
@@ -155,12 +166,14 @@ export class Participant {
   /** Deletes the caller's znode and its `others`, which needs no permission. Returns false if one of them has changed meanwhile. */
   *leave(node: Stat, others: readonly string[] = []): Task<boolean> {
     const session = this.sessionOf(node);
-    if (this.own !== undefined) {
+    // This replica may not have applied a claim yet, which would end like that of a crashed worker if the session were closed.
+    if (this.own !== undefined || node.version === 0) {
       const paths = [this.znode, ...others].filter((path) => this.peek(path) !== null);
-      return yield* this.tryWrite(
+      const isDeleted = yield* this.tryWrite(
         paths.map((path) => ({ type: 'delete', path, version: null, expectedMzxid: node.mzxid, asOwner: true })),
         node,
       );
+      if (this.own !== undefined || (this.peek() ?? node).mzxid !== node.mzxid) return isDeleted;
     }
     const { engine, clock } = this.deps.ports;
     yield* valueOf<unknown>((done) =>
@@ -190,10 +203,10 @@ export class Participant {
     return this.own ?? { sessionId, sessionSecret: this.keys.secret };
   }
 
-  private *create(timeoutMs: number, { quotaWarnsOnly = false, ...options }: NodeOptions): Task<void> {
+  private *create(timeoutMs: number, { isForTake = false, ...options }: NodeOptions): Task<void> {
     const { deps, keys, auth, own } = this;
     const node = { path: this.znode, sequential: false, ...options };
-    const details = { ...this.once(), minZxid: deps.ports.engine.appliedZxid, quotaWarnsOnly };
+    const details = { ...this.once(), minZxid: deps.ports.engine.appliedZxid, isForTake };
     const { answer, sessionId, confirmation } = yield* createOwnedNode(
       deps.ports,
       deps.calls,

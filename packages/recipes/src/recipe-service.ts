@@ -1,10 +1,10 @@
 import type { PartSink } from '@grove/engine';
-import type { Encodable, RecipeMethod, RecipeRequest, RecipeResponse, RequestOf } from '@grove/wire';
+import { queueLayout, type Encodable, type RecipeMethod, type RecipeRequest, type RecipeResponse, type RequestOf } from '@grove/wire';
 import type { HoldRequest, HoldResponse } from './hold-messages';
 import { enterBarrier, leaveBarrier } from './double-barrier';
 import { FollowCall } from './follow-call';
 import { HoldCall } from './hold-call';
-import { LiveIndexes } from './live-index';
+import { LiveIndexes, type Index } from './live-index';
 import { LockNodeCache } from './lock-node-cache';
 import { LockNodeCreator } from './lock-node-creator';
 import type { RecipeServiceDeps } from './deps';
@@ -14,9 +14,9 @@ import { PathQueues } from './path-queues';
 import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 import { runTask, type Task } from './task';
 import { TreeCalls } from './tree-calls';
-import { ItemIndex } from './work-queue/item-index';
+import { removeDeadLetter } from './work-queue/dead-letters';
+import { describeQueue } from './work-queue/describe-queue';
 import { completeItem, putItem, releaseItem } from './work-queue/item-writes';
-import { layoutOf } from './work-queue/layout';
 import { takeItem } from './work-queue/take-item';
 
 type Handlers = {
@@ -28,6 +28,8 @@ const handlers: Handlers = {
   TakeItem: takeItem,
   CompleteItem: completeItem,
   ReleaseItem: releaseItem,
+  DescribeQueue: describeQueue,
+  RemoveDeadLetter: removeDeadLetter,
   EnterBarrier: enterBarrier,
   LeaveBarrier: leaveBarrier,
 };
@@ -42,8 +44,13 @@ export class RecipeService {
   constructor(ports: RecipeServicePorts) {
     const calls = new TreeCalls(ports);
     const queues = new PathQueues(ports, calls);
-    const items = new LiveIndexes(ports, (path) => new ItemIndex(ports.engine.diagnosis, layoutOf(path)));
-    const barriers = new LiveIndexes(ports, (path) => new MemberIndex(ports.engine.diagnosis, path));
+    const { diagnosis } = ports.engine;
+    // The tree keeps the order of a queue's items, so this index only wakes the workers.
+    const items = new LiveIndexes<Index>(ports, (path) => ({
+      directories: [],
+      wakeInMs: () => (diagnosis.itemOrder(path)?.wakeMs ?? Infinity) - diagnosis.clusterTimeMs(),
+    }));
+    const barriers = new LiveIndexes(ports, (path) => new MemberIndex(diagnosis, path));
     this.deps = { ports, calls, queues, items, barriers, nodeCreator: new LockNodeCreator(ports, calls), nodeCache: new LockNodeCache() };
   }
 
@@ -67,7 +74,7 @@ export class RecipeService {
     const { deps } = this;
     const { path } = request;
     const znodeOf = (prefix: string): string =>
-      method.endsWith('Barrier') ? `${path}/${prefix}${MEMBER_TAG}` : `${layoutOf(path).line}/${prefix}worker`;
+      method.endsWith('Barrier') ? `${path}/${prefix}${MEMBER_TAG}` : `${queueLayout(path).line}/${prefix}worker`;
     function* serve(caller: Participant): Task<Encodable<RecipeResponse<Method>>> {
       yield* caller.authenticate();
       const response = yield* handlers[method](caller, request);

@@ -115,13 +115,13 @@ test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
     ({ root }) => root.do({ type: 'setQuota', path: '/lock', quota: { countHard: 1, countSoft: -1, bytesHard: -1, bytesSoft: -1 } }),
     ErrorCode.QUOTAEXCEEDED,
   ],
-])('Hold with %s fails at once, and leaves no lock node or session', (_, auth, prepare, code) => {
+])('Hold with %s and large data fails at once, and leaves no lock node or session', (_, auth, prepare, code) => {
   const closed = restrictedCluster();
   const { world, root } = closed;
   prepare(closed);
   world.cluster.untilConverged();
   const [sessions, startMs] = [world.sessions(), world.cluster.clock.nowMs];
-  expect(world.refused({}, auth).code).toBe(code);
+  expect(world.refused({ data: new Uint8Array(2_000) }, auth).code).toBe(code);
   expect(world.cluster.clock.nowMs - startMs).toBeLessThan(100);
   world.cluster.clock.run(100);
   expect(world.sessions()).toBe(sessions);

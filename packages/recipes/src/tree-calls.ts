@@ -12,7 +12,7 @@ export interface CallDetails {
   readonly isExempt?: boolean;
   readonly isOwn?: boolean;
   readonly lockSessionId?: number;
-  readonly quotaWarnsOnly?: boolean;
+  readonly isForTake?: boolean;
   /** Sent in place of the operation's own encoding. */
   readonly operation?: Uint8Array;
   /** Receives the encoded response, which has the results of a failed multi. */

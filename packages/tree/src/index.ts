@@ -4,6 +4,7 @@ export { UnsupportedSnapshotFormatError, checkSnapshotFormat, summaryOf } from '
 export type { SnapshotSummary } from './snapshot/snapshot-format';
 export { SnapshotLoader } from './snapshot-loader';
 export type { ResolvedPrincipal } from './policy/principals';
+export type { ItemOrder, ItemRef } from './queues/item-order';
 export { Tree } from './tree';
 export type { ImportView } from './imports/import-view';
 export type { HistoryView } from './state/change-history';

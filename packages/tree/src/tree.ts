@@ -16,7 +16,7 @@ import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
 import { writeUtf8 } from './memory/utf8';
 import { ValueRing } from './memory/value-ring';
-import { Field, NumberField } from './memory/znode-columns';
+import { Field, NumberField, RowKind } from './memory/znode-columns';
 import { AccessChanges } from './operations/access-changes';
 import { AccessCheck, Permission } from './operations/access-check';
 import { AccessOperations } from './operations/access-operations';
@@ -28,6 +28,7 @@ import { isRead } from './operations/operation';
 import { addRevocations, beginNewCluster, sequenceCounters } from './operations/new-cluster';
 import { OperationAudit } from './operations/operation-audit';
 import { ownedEphemerals } from './operations/owned-ephemerals';
+import type { ItemOrder } from './queues/item-order';
 import { QuotaOperations } from './operations/quota-operations';
 import { Reader } from './operations/reader';
 import { advanceSequence } from './operations/sequence-advance';
@@ -237,6 +238,7 @@ export class Tree {
     if (outcome.disposition === 'applied') {
       this.applyEntry(zxid, timeMs, entry, outcome);
       this.state.quotas.flushStats();
+      this.state.queues.flush();
     }
   }
 
@@ -331,6 +333,31 @@ export class Tree {
     return this.state.quotas.overruns();
   }
 
+  get hasQuotas(): boolean {
+    return this.state.quotas.size > 0;
+  }
+
+  /** Returns the znode count and its hard limit, of the quota that covers path[start, end). Returns null if there is no such limit. */
+  quotaCountAt(path: Uint8Array, start: number, end: number): { readonly count: number; readonly limit: number } | null {
+    const { quotas } = this.state;
+    const quota = quotas.covering(path, start, end);
+    return quota === null || quota.limits.countHard < 0 ? null : { count: quotas.countOf(quota), limit: quota.limits.countHard };
+  }
+
+  /** Returns the order of a work queue's items, or undefined if it has none. The result is valid until the next `apply`. */
+  itemOrder(path: string): ItemOrder | undefined {
+    return this.state.queues.get(path);
+  }
+
+  /** Returns a copy of the first bytes of a znode's data. */
+  dataPrefix(path: string, bytes: number): Uint8Array {
+    return this.state.store.dataOf(this.rowOf(path)).slice(0, bytes);
+  }
+
+  isEphemeral(path: string): boolean {
+    return this.state.store.columns.get(this.rowOf(path), Field.kind) === RowKind.ephemeral;
+  }
+
   /** Returns true if an ACL from a change record grants READ to the caller. Checking the open ACL (ID 0) takes only one comparison. */
   mayRead(acl: number, caller: ReadCaller): boolean {
     if (acl === 0) {
@@ -359,18 +386,15 @@ export class Tree {
   /** Returns a znode's current value, or null if it does not exist. */
   currentValue(path: string): ZnodeValue | null {
     const row = this.rowOf(path);
-    const { columns, arena } = this.state.store;
+    const { columns } = this.state.store;
     if (row === 0) {
       return null;
     }
-    const length = columns.get(row, Field.dataLength);
-    const ref = columns.get(row, Field.dataRef) >>> 0;
-    const start = length === 0 ? 0 : arena.offsetOf(ref);
     this.access.rules.begin(null);
     return {
       mzxid: columns.getNumber(row, NumberField.mzxid),
       stat: this.encoder.encodedStat(row).slice(0, this.encoder.encodedStatLength),
-      data: length === 0 ? NO_BYTES : arena.bytesOf(ref).slice(start, start + length),
+      data: this.state.store.dataOf(row).slice(),
       noData: columns.hasNoData(row),
     };
   }

@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import { ZOOKEEPER_MARKER, type PolicyView, type ReadOutcome } from '@grove/tree';
+import { ZOOKEEPER_MARKER, type ItemOrder, type PolicyView, type ReadOutcome } from '@grove/tree';
 import {
   CauseMessage,
   ErrorCode,
@@ -92,6 +92,18 @@ export class Diagnosis implements DiagnosisApi {
     const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
     tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });
     return decodeUnaryAnswer<Read['type']>(request.type, outcome.answer)?.result ?? null;
+  }
+
+  dataPrefix(path: string, bytes: number): Uint8Array {
+    return this.context()?.tree.dataPrefix(path, bytes) ?? new Uint8Array(0);
+  }
+
+  itemOrder(path: string): ItemOrder | undefined {
+    return this.context()?.tree.itemOrder(path);
+  }
+
+  reserveUsedShare(): number {
+    return this.context()?.admission.reserve.usedShare ?? 0;
   }
 
   clusterTimeMs(): number {

@@ -24,6 +24,8 @@ const state = { pendingBytes: 0, withdrawablePending: 0 };
 const pressure = { refused: 0, reason: 'short' };
 const tree = {
   featureLevel: 4,
+  hasQuotas: false,
+  isEphemeral: () => false,
   dataLength: (path: string) => (path === '/a' ? 100 : 0),
   lookup: (path: string) => (path === '/a' ? {} : null),
 };

@@ -10,6 +10,7 @@ import {
 } from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
+import { CoordinationReserve } from './coordination-reserve';
 import { grows } from './growth';
 
 /** Why a request was rejected before it was logged or executed. The message states the cause, and then the remedy. */
@@ -62,6 +63,9 @@ export function isWrite(field: number): boolean {
 export class Admission {
   /** The write that `refusal` has last admitted, so that the other checks need not read it again. */
   readonly write = new OperationReader();
+  /** True if that write may exceed a hard quota. */
+  mayExceedQuota = false;
+  readonly reserve = new CoordinationReserve(this.context);
   /** The message for a request of a session that has too many unanswered requests. */
   readonly tooManyOutstanding = `too many outstanding requests: the limit per session is ${this.context.options.maxOutstandingRequests} (--outstanding-max-requests); wait for responses before sending more`;
 
@@ -82,7 +86,15 @@ export class Admission {
    * A stream request or an operation inside a multi is rejected with BADARGUMENTS if it has `call` options. These options contain secrets,
    * and an admitted operation is written to the log verbatim.
    */
-  refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): Refusal | null {
+  refusal(
+    field: number,
+    buffer: Uint8Array,
+    start: number,
+    end: number,
+    outstanding: number,
+    waits = false,
+    isForTake = false,
+  ): Refusal | null {
     const { options, pressure, tree } = this.context;
     const level = OPERATION_LEVELS[field] ?? 0;
     if (level !== 0 && this.context.tree.featureLevel < level) return this.levelTooLow(OPERATION_NAMES[field] ?? '', level);
@@ -90,7 +102,7 @@ export class Admission {
     if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
     const { write } = this;
     write.decode(buffer, start, end, options.maxMultiParts);
-    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer, write, tree))
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer, write, tree) && !this.reserve.admits(buffer, write, isForTake))
       return { code: waits ? SYSTEMERROR : ErrorCode.THROTTLEDOP, message: pressure.reason };
     if (end - start > options.maxFrameBytes)
       return tooLarge(
@@ -98,6 +110,7 @@ export class Admission {
       );
     if (write.hasCallOptions) return CALL_OPTIONS;
     if (write.operation.partsCount > options.maxMultiParts) return this.tooManyParts();
+    this.mayExceedQuota = isForTake || this.reserve.mayExceedQuota(buffer, write);
     let refusal = this.contentRefusal(buffer, write.operation);
     for (const part of write.eachPart()) refusal ??= this.contentRefusal(buffer, part);
     return refusal;

@@ -35,12 +35,13 @@ const ANNOUNCE_MS = 500;
 export class ClusterPressure {
   /** Bit set of the exhausted resources that cause this replica to reject writes that grow the tree. */
   refused = 0;
+  /** When `refused` last changed. */
+  changedMs = -Infinity;
   private decision = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
   /** The resource pressure that the previous leader announced. It stays in effect until the members have reported to this leader. */
   private inherited = NONE;
   private leaderSinceMs: number | null = null;
-  private changedMs = -Infinity;
 
   constructor(private readonly context: Context) {}
 

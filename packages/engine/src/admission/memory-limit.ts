@@ -57,12 +57,19 @@ export class MemoryLimit {
     else this.context.host.log('info', 'data is below the memory limit again', fields);
   }
 
+  /** The memory of the znodes at the last poll. */
+  get znodeBytes(): number {
+    if (this.measured === null) return 0;
+    const { liveBytes, historyBytes, valueBytes, sessionBytes, responseBytes, requestIdBytes } = this.measured;
+    return liveBytes - historyBytes - valueBytes - sessionBytes - responseBytes - requestIdBytes;
+  }
+
   /** Names what counts towards the limit, largest part first. */
   get usage(): string {
     if (this.measured === null) return '';
-    const { liveBytes, historyBytes, valueBytes, sessionBytes, responseBytes, requestIdBytes } = this.measured;
+    const { sessionBytes, responseBytes, requestIdBytes } = this.measured;
     const parts: [string, number][] = [
-      ['znodes', liveBytes - historyBytes - valueBytes - sessionBytes - responseBytes - requestIdBytes],
+      ['znodes', this.znodeBytes],
       ['sessions', sessionBytes],
       ['responses that clients have not acknowledged', responseBytes],
       ['request IDs', requestIdBytes],

@@ -78,7 +78,7 @@ export class SessionWrites {
         sequence: request.sequence,
         acknowledgedSequence: this.loggedSequence,
         refusalCode: refusal?.code ?? 0,
-        quotaWarnsOnly: this.quotaWarnsOnly,
+        quotaWarnsOnly: this.quotaWarnsOnly || (refusal === null && this.context.admission.mayExceedQuota),
         lockSessionId: request.lockSessionId,
         responseBytesMax: budget.responseBytesMaxOf(request.operationField),
       },

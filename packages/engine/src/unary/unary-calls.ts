@@ -232,7 +232,7 @@ export class UnaryCalls {
     const { context } = this;
     const { lockSessionId = 0 } = call;
     const refusal =
-      context.admission.refusal(field, call.operation, 0, call.operation.length, 0) ??
+      context.admission.refusal(field, call.operation, 0, call.operation.length, 0, false, call.isForTake) ??
       context.budget.charge(field, call.operation, 0, call.operation.length, call.sessionId, identities);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
@@ -250,7 +250,7 @@ export class UnaryCalls {
       operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
       requestId: call.requestId ?? NO_BYTES,
       lockSessionId,
-      quotaWarnsOnly: call.quotaWarnsOnly === true,
+      quotaWarnsOnly: context.admission.mayExceedQuota,
       responseBytesMax: context.budget.responseBytesMaxOf(field),
       chargeBytes: context.budget.lastChargeBytes,
       caller: identities,

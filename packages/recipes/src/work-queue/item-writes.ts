@@ -1,26 +1,35 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { ErrorCode, encodeMultiAfter, encodeUtf8, failedPart, type MultiPart, type RecipeRequest, type UnaryResponse } from '@grove/wire';
+import {
+  ErrorCode,
+  ITEM_NAME,
+  encodeMultiAfter,
+  encodeUtf8,
+  failedPart,
+  itemPrefix,
+  queueLayout,
+  type MultiPart,
+  type RecipeRequest,
+  type UnaryResponse,
+} from '@grove/wire';
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';
-import { ITEM_NAME, decodeAttempts, encodeAttempts, itemPrefix, layoutOf } from './layout';
+import { DELAY_MS_MAX, failAttempt, handBack, recordOf } from './attempts';
 import { heldItem } from './take-item';
-
-const DELAY_MS_MAX = 1e13;
 
 export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>): Task<object> {
   const { path, data, delayMs } = request;
   const priority = request.priority ?? 100;
   check(priority >= 0 && priority <= 999, `priority must be from 0 to 999, not ${priority}`);
   check(delayMs >= 0 && delayMs <= DELAY_MS_MAX, `delay_ms must be from 0 to ${DELAY_MS_MAX}, not ${delayMs}`);
-  const layout = layoutOf(path);
+  const layout = queueLayout(path);
   const directory = delayMs === 0 ? layout.entries : layout.delayed;
   // Every attempt must choose the same ACL, although an earlier one may have created the directory with it.
   if (caller.peek(directory) === null) yield* caller.call({ type: 'sync', path });
   const acl = caller.aclOr(request.acl, directory, layout.entries, path);
   const create = {
     type: 'create',
-    path: itemPrefix(layout, priority, delayMs),
+    path: itemPrefix(path, priority, delayMs),
     data,
     kind: 'persistent',
     sequential: true,
@@ -46,7 +55,7 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
   const { path, token, parts, call } = request;
   const [, name = '', czxid] = /^(.*)@(\d{1,15})$/.exec(request.item) ?? [];
   check(token !== 0 && ITEM_NAME.test(name), 'token and item must be those of a TakeItem response whose state is HELD');
-  const { entries, taken, attempts } = layoutOf(path);
+  const { entries, taken, attempts } = queueLayout(path);
   const [entry, record] = [`${entries}/${name}`, `${attempts}/${name}`];
   const deletion = (each: string): MultiPart & { type: 'delete' } => ({ type: 'delete', path: each, version: null });
   const claimed = [`${taken}/${name}`, worker.znode].map((each) => ({ ...deletion(each), expectedMzxid: token }));
@@ -74,26 +83,19 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
 }
 
 export function* releaseItem(worker: Participant, request: RecipeRequest<'ReleaseItem'>): Task<object> {
-  const { path, token } = request;
-  const [retryDelayMs, maxRetryDelayMs] = [request.retryDelayMs ?? 100, request.maxRetryDelayMs ?? 60_000];
-  check(retryDelayMs >= 0 && maxRetryDelayMs >= 0, 'retry_delay_ms and max_retry_delay_ms must not be negative');
+  const { path, token, retryDelayMs, maxRetryDelayMs } = request;
+  check(Math.min(retryDelayMs ?? 0, maxRetryDelayMs ?? 0) >= 0, 'retry_delay_ms and max_retry_delay_ms must not be negative');
   const { engine } = worker.deps.ports;
-  const { taken, attempts } = layoutOf(path);
+  const { taken } = queueLayout(path);
   yield* worker.consumeId();
   if (token > engine.appliedZxid) yield* worker.call({ type: 'sync', path }, [], { minZxid: token, isExempt: true, isOwn: true });
   check(token === 0 || (worker.peek()?.mzxid ?? token) === token, 'token must be that of the last TakeItem response for this ID');
   for (let node = worker.peek(); node !== null; node = worker.peek()) {
     const item = heldItem(worker, path, node);
-    const recordPath = `${attempts}/${item}`;
-    const record = item === null ? null : engine.diagnosis.read({ type: 'getData', path: recordPath, watch: false });
-    if (record?.stat.mzxid === node.mzxid) {
-      const { count } = decodeAttempts(record.data);
-      const delayMs = count < 2 ? 0 : Math.min(DELAY_MS_MAX, maxRetryDelayMs, retryDelayMs * 2 ** Math.min(count - 2, 64));
-      const target = { path: recordPath, version: record.stat.version };
-      const data = encodeAttempts(token === 0 ? { count: count - 1, delayMs: 0 } : { count, delayMs });
-      // A refusal must not keep the item from other workers.
-      if (token === 0 && count === 1) yield* worker.call({ type: 'delete', ...target }, 'any');
-      else if (token === 0 || delayMs > 0) yield* worker.call({ type: 'setData', ...target, data }, 'any', { quotaWarnsOnly: true });
+    const record = item === null ? null : recordOf(worker, path, item);
+    if (record?.mzxid === node.mzxid) {
+      // A denial must not keep the item from other workers.
+      yield* token === 0 ? handBack(worker, path, record) : failAttempt(worker, path, record, request.error, request);
     }
     yield* worker.leave(node, item === null ? [] : [`${taken}/${item}`]);
   }

@@ -82,6 +82,13 @@ test('retries alternate with new items, and go round-robin', () => {
   expect(drain(10)).toEqual(['bad1', 'a', 'bad1', 'bad2', 'bad1', 'b', 'bad2', 'c', 'bad1', 'bad2']);
 });
 
+test('successful retries alternate with new items too', () => {
+  for (let n = 0; n < 3; n += 1) world.put('retry', { priority: 999 });
+  for (const item of [world.take(), world.take(), world.take()]) world.call(1, 'ReleaseItem', item);
+  for (let n = 0; n < 3; n += 1) world.put('new', { priority: 0 });
+  expect(drain(6)).toEqual(['retry', 'new', 'retry', 'new', 'retry', 'new']);
+});
+
 test('the backoff starts after the second failure, and applies on every replica', () => {
   world.put('bad');
   for (const replica of [1, 2]) world.call(replica, 'ReleaseItem', { ...world.take(replica), retryDelayMs: 500 });
@@ -163,14 +170,6 @@ test('a delayed item keeps its ACL, and the znodes of a private queue are privat
   expect(znodes.map((each) => world.do({ type: 'getData', path: each, watch: false })?.code)).toEqual(Array(5).fill(ErrorCode.NOAUTH));
 });
 
-test('a queue that has reached its quota can be emptied, but idle workers cannot exceed the quota', () => {
-  for (const text of ['a', 'b']) world.put(text);
-  world.do({ type: 'setQuota', path, quota: { countSoft: -1, countHard: 4, bytesSoft: -1, bytesHard: -1 } });
-  expect(() => world.put('c')).toThrow(withCode(ErrorCode.QUOTAEXCEEDED));
-  expect(drain(2)).toEqual(['a', 'b']);
-  expect(() => world.take()).toThrow(withCode(ErrorCode.QUOTAEXCEEDED));
-});
-
 test('a take can use the ID of a put, and a release needs the right token', () => {
   const id = world.newId();
   world.put('a', { id });
@@ -232,6 +231,9 @@ test.each([
   ['PutItem', { delayMs: 1e14 }, 'delay_ms must be'],
   ['TakeItem', { path: '/queue/' }, 'must not end with /'],
   ['TakeItem', { waitMs: -1 }, 'must not be negative'],
+  ['TakeItem', { maxAttempts: -1 }, 'must not be negative'],
+  ['DescribeQueue', { limit: 1_001 }, 'limit must be'],
+  ['RemoveDeadLetter', { item: '../line' }, 'item must be'],
   ['CompleteItem', { token: 5, item: '../line' }, 'token and item must be'],
 ] as const)('%s refuses %j', (method, fields, message) => {
   expect(() => world.call(1, method, { path, id: world.newId(), ...fields })).toThrow(message);
@@ -244,7 +246,6 @@ test('a take and its completion read the same number of znodes with 100 and with
     const data = encodeUtf8('{"count":3,"delayMs":60000}');
     world.do({ type: 'multi', parts: names.map((name) => creation(`${path}/entries/${name}`)) });
     world.do({ type: 'multi', parts: names.slice(0, items / 2).map((name) => ({ ...creation(`${path}/attempts/${name}`), data })) });
-    world.call(1, 'CompleteItem', world.take());
     world.cluster.clock.run(100);
     const read = jest.spyOn(world.cluster.replica(1).engine?.diagnosis as DiagnosisApi, 'read');
     for (let n = 0; n < 10; n += 1) world.call(1, 'CompleteItem', world.take());

@@ -1,5 +1,5 @@
 import { ByteReader, decodeUtf8, encodeOperation, encodeUtf8, type MultiPart } from '@grove/wire';
-import { RecipeTestCluster, idOf } from '../recipe-cluster.testkit';
+import { RecipeTestCluster, decoded, idOf } from '../recipe-cluster.testkit';
 
 export const path = '/queue';
 
@@ -25,6 +25,11 @@ export class QueueTestCluster extends RecipeTestCluster {
 
   put(text: string, options = {}): void {
     this.call(1, 'PutItem', { path, id: this.newId(), data: encodeUtf8(text), ...options });
+  }
+
+  describe(replica = 1, options = {}) {
+    const call = { linearizable: true, sessionId: 0, sessionSecret: new Uint8Array(0), minZxid: 0 };
+    return decoded('DescribeQueueResponse', this.call(replica, 'DescribeQueue', { path, call, ...options }));
   }
 
   /** Takes an item with a new ID. The result is also a request for the calls that follow. */

@@ -60,6 +60,8 @@ export class StateLoader {
   private readonly unsortedParents = new Set<number>();
   /** Rows of the znodes that were loaded before their ACL. They must be rehashed once the ACL is known. */
   private readonly rowsBeforeTheirAcl: number[] = [];
+  /** The first row that the queue index has not seen. */
+  private firstUnordered = ROOT_ROW + 1;
   private responseWords = new Int32Array(1024);
   /** Parent of the previously loaded znode. It is cached because siblings usually arrive consecutively. */
   private lastParent = ROOT_ROW;
@@ -161,7 +163,18 @@ export class StateLoader {
       this.unsortedParents.delete(parent);
       children += columns.get(parent, Field.childCount);
     }
-    return true;
+    return this.indexQueues(SETTLED_CHILDREN);
+  }
+
+  /** Passes up to `rows` more znodes to the queue index. Returns true if none is left. */
+  private indexQueues(rows: number): boolean {
+    const { store, queues } = this.state;
+    const end = Math.min(store.columns.rowLimit, this.firstUnordered + rows);
+    for (; this.firstUnordered < end; this.firstUnordered += 1) {
+      queues.rowChanged(this.firstUnordered, true, true);
+      queues.flush();
+    }
+    return end === store.columns.rowLimit;
   }
 
   /** Completes the load and verifies the record counts and the state checksum. Throws an Error that names any mismatch. */
@@ -182,6 +195,7 @@ export class StateLoader {
     this.linkEphemerals();
     this.reapable.forEach((row) => state.store.reapable.link(row));
     this.unsortedParents.forEach((parent) => sortSiblings(state.store.columns, parent));
+    this.indexQueues(Infinity);
     state.sessions.sort();
     state.requestIds.restoreForgotten(header.forgottenZxid, zxid);
     state.appliedZxid = zxid;

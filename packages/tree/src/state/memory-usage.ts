@@ -12,13 +12,23 @@ const REQUEST_ID_BYTES = 50;
 const ACL_BYTES = 100;
 
 /** Estimates the tree's memory usage. `valueBytes` is the size of the cache of recently changed values. */
-export function estimateMemory({ store, sessions, requestIds, largeResponses, history }: TreeState, valueBytes: number): TreeMemory {
+export function estimateMemory(
+  { store, sessions, requestIds, largeResponses, history, queues }: TreeState,
+  valueBytes: number,
+): TreeMemory {
   const { columns, arena, index, acls } = store;
   const sessionBytes = sessions.size * SESSION_BYTES;
   const responseBytes = sessions.storedResponses.bytes * RESPONSES_FACTOR;
   const requestIdBytes = requestIds.heldBytes + largeResponses.heldBytes + (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES;
   const overheadBytes =
-    index.reservedBytes + sessionBytes + responseBytes + requestIdBytes + acls.size * ACL_BYTES + history.heldBytes + valueBytes;
+    index.reservedBytes +
+    queues.bytes +
+    sessionBytes +
+    responseBytes +
+    requestIdBytes +
+    acls.size * ACL_BYTES +
+    history.heldBytes +
+    valueBytes;
   return {
     liveBytes: store.znodeCount * ROW_BYTES + arena.usedBytes + overheadBytes,
     heldBytes: columns.reservedBytes + arena.reservedBytes - arena.pooledBytes + overheadBytes,

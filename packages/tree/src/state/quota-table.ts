@@ -337,7 +337,7 @@ export class QuotaTable {
   }
 
   /** Returns the quota on the path or on one of its ancestors. */
-  private covering(path: Uint8Array, start: number, end: number): QuotaEntry | null {
+  covering(path: Uint8Array, start: number, end: number): QuotaEntry | null {
     if (this.root !== null) {
       return isSystemPath(path, start, end) ? null : this.root;
     }

@@ -8,6 +8,7 @@ import { DigestSum, digestText, ItemHasher, ItemSeed } from './digest';
 import { ANYONE } from './identity';
 import { ImportProgress } from './import-progress';
 import { OriginTable } from './origin-table';
+import { QueueIndex } from '../queues/queue-index';
 import { QuotaTable } from './quota-table';
 import { RequestIds } from './request-ids';
 import { SessionTable } from './session-table';
@@ -45,6 +46,7 @@ export class TreeState {
     () => false,
   );
   readonly quotas = new QuotaTable(this.store);
+  readonly queues: QueueIndex = new QueueIndex(this);
   readonly imports = new ImportProgress();
   readonly history: ChangeHistory;
   appliedZxid = 0;
@@ -62,7 +64,17 @@ export class TreeState {
     blank = false,
   ) {
     this.history = new ChangeHistory(options.historyMaxBytes, this.store.acls);
-    this.store.observer = this.quotas;
+    const { quotas, queues } = this;
+    this.store.observer = {
+      rowChanged: (row, exists) => {
+        quotas.rowChanged(row, exists);
+        queues.rowChanged(row, exists);
+      },
+      dataOverwritten: (row) => {
+        quotas.dataOverwritten(row);
+        queues.rowChanged(row, true);
+      },
+    };
     if (!blank) {
       this.makeReserved();
     }

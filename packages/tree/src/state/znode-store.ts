@@ -44,7 +44,7 @@ export class ZnodeStore {
   znodeCount = 0;
   saver: RowSaver | null = null;
   /** Observes creations, data changes and deletions of znodes, including those caused by a rollback. */
-  observer: QuotaTable | null = null;
+  observer: Pick<QuotaTable, 'rowChanged' | 'dataOverwritten'> | null = null;
 
   constructor(
     private readonly sessions: SessionTable,
@@ -62,6 +62,14 @@ export class ZnodeStore {
     const pathRef = this.columns.get(row, Field.pathRef) >>> 0;
     const start = this.arena.offsetOf(pathRef);
     return this.arena.bytesOf(pathRef).subarray(start, start + this.columns.get(row, Field.pathLength));
+  }
+
+  /** Like `pathOf`, for the znode's data. */
+  dataOf(row: number): Uint8Array {
+    const length = this.columns.get(row, Field.dataLength);
+    const dataRef = this.columns.get(row, Field.dataRef) >>> 0;
+    const start = length === 0 ? 0 : this.arena.offsetOf(dataRef);
+    return length === 0 ? new Uint8Array(0) : this.arena.bytesOf(dataRef).subarray(start, start + length);
   }
 
   beginChange(row: number): void {

@@ -4,7 +4,16 @@ import { encodeOperation, type MultiPart } from './operation';
 import { toUnaryResponse, failingPart } from './unary';
 
 /** The unary methods of queues and barriers. */
-export const recipeMethods = ['PutItem', 'TakeItem', 'CompleteItem', 'ReleaseItem', 'EnterBarrier', 'LeaveBarrier'] as const;
+export const recipeMethods = [
+  'PutItem',
+  'TakeItem',
+  'CompleteItem',
+  'ReleaseItem',
+  'DescribeQueue',
+  'RemoveDeadLetter',
+  'EnterBarrier',
+  'LeaveBarrier',
+] as const;
 export type RecipeMethod = (typeof recipeMethods)[number];
 export type RecipeRequest<Method extends RecipeMethod> = Messages[`${Method}Request`];
 export type RecipeResponse<Method extends RecipeMethod> = Messages[`${Method}Response`];
