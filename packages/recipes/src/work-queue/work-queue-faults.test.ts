@@ -6,13 +6,15 @@ import { QueueTestCluster, creation, encodePart, path } from './work-queue.testk
 const ITEMS = 60;
 const FINAL_CODES: readonly number[] = [ErrorCode.LOCKEXPIRED, ErrorCode.BADARGUMENTS, ErrorCode.NONODE, ErrorCode.NODEEXISTS];
 
-test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is completed once, under faults (seed %i)', (seed) => {
+test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is completed once or dead, under faults (seed %i)', (seed) => {
   const random = new SeededRandom(seed);
   const world = new QueueTestCluster();
   const { cluster } = world;
   const { clock } = cluster;
   const holders = new Map<string, { token: number; untilMs: number }>();
   const completed: string[] = [];
+  const deadCount = (): number => Math.max(...cluster.replicas.map(({ engine }) => engine?.diagnosis.stat(`${path}/dead`)?.numChildren ?? 0));
+  const isDone = (): boolean => completed.length >= ITEMS || (completed.length > ITEMS / 2 && completed.length + deadCount() >= ITEMS);
   const sleep = (ms: number) => awaiting<undefined>((resume) => void clock.after(ms, () => resume(undefined)));
 
   /** Retries on random replicas. Attempts that time out keep running, and some are sent twice. Returns null after a definite error. */
@@ -36,7 +38,7 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
   }
 
   function* work(): Task<void> {
-    const request = { path, id: world.newId(), timeoutMs: 3_000 };
+    const request = { path, id: world.newId(), timeoutMs: 3_000, ...(seed % 2 === 0 && { maxAttempts: 2, processingTimeoutMs: 1_000 }) };
     let item = yield* call('TakeItem', request);
     while (item?.state === 'queued') item = yield* call('TakeItem', request);
     if (item?.state !== 'held') return;
@@ -51,7 +53,7 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
     if (random.chance(0.05)) return;
     hold.untilMs = Math.min(hold.untilMs, clock.nowMs);
     const held = { ...request, token: item.token, item: item.item };
-    if (random.chance(0.2)) yield* call('ReleaseItem', held);
+    if (random.chance(0.3)) yield* call('ReleaseItem', random.chance(0.3) ? request : held);
     else if ((yield* call('CompleteItem', { ...held, parts: [encodePart(creation(`/done/${text}-`, true))] })) !== null)
       completed.push(text);
   }
@@ -65,7 +67,7 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
   }
 
   function* faults(): Task<void> {
-    while (completed.length < ITEMS) {
+    while (!isDone()) {
       yield* sleep(random.below(2_000));
       const replica = cluster.replica(1 + random.below(3));
       const fault = random.pick(['crash', 'partition'] as const);
@@ -84,16 +86,18 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
   }
 
   for (const task of [producer(), faults(), worker(), worker(), worker(), worker(), worker()]) runTask(task, () => undefined);
-  clock.until(() => completed.length >= ITEMS, 300_000);
+  clock.until(isDone, 300_000);
   clock.run(5_000);
   const expected = Array.from({ length: ITEMS }, (_, n) => `item${n}`).sort();
-  expect(completed.sort()).toEqual(expected);
+  const dead = world.describe(1, { limit: ITEMS }).deadLetters.map(({ dataPrefix }) => decodeUtf8(dataPrefix));
+  expect(dead.length > 0).toBe(seed % 2 === 0);
+  expect([...completed, ...dead].sort()).toEqual(expected);
   expect(
     world
       .children('/done')
       .map((name) => name.slice(0, -11))
       .sort(),
-  ).toEqual(expected);
+  ).toEqual(completed.sort());
   expect(['entries', 'delayed', 'taken', 'attempts'].flatMap((name) => world.children(`${path}/${name}`))).toEqual([]);
   cluster.assertHealthy();
 });
