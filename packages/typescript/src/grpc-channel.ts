@@ -158,9 +158,13 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
   return errorOfStatus(statusOf(error), path, target);
 }
 
+/** For an error of a call with several operations: the zero-based index of the operation that failed. */
+export const failedParts = new WeakMap<GroveError, number>();
+
 /** Converts a status, and adds the error to `finalErrors` if the replica has forbidden a retry. */
 export function errorOfStatus(status: CallStatus, path: string, target?: CallTarget): GroveError {
   const error = convertStatus(status, path, target);
+  if (typeof status.details?.part === 'number') failedParts.set(error, status.details.part);
   const isFinal = status.trailer(ErrorTrailer.name) !== '' && status.trailer(ErrorTrailer.retryAfterMs) === '';
   if (isFinal && TRANSIENT.includes(error.code)) finalErrors.add(error);
   return error;

@@ -1,6 +1,10 @@
 import { ErrorCode, decodeMessage, encodeMessage, type Encodable, type RecipeMethod, type RequestOf, type ResponseOf } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
+import type { MultiPartInput } from './data';
 import { UNAVAILABLE, finalErrors } from './failover';
+import { failedParts } from './grpc-channel';
+import { MultiError } from './multi-error';
+import { multiOperation } from './operations';
 import { GroveError, type CallCallback, type SessionCore } from './session';
 import type { SessionAuth } from './session-auth';
 
@@ -16,6 +20,7 @@ export type ServiceMethod = RecipeMethod | 'Hold' | 'GetServerInfo';
 export type ServiceFields<Method extends ServiceMethod> = Encodable<RequestOf<Method>> & {
   readonly path: string;
   readonly waitMs?: number;
+  readonly parts?: readonly Uint8Array[];
 };
 
 /** @internal */
@@ -35,6 +40,12 @@ export class RecipeCalls {
     private readonly auth: SessionAuth,
     private readonly roundTrip: () => Promise<unknown>,
   ) {}
+
+  /** Validates and encodes the caller's own operations for CompleteItem. */
+  encodeParts(parts: readonly MultiPartInput[]): Uint8Array[] {
+    const multi = multiOperation(parts);
+    return (this.core.chroot?.operationToServer(multi) ?? multi).parts.map((part) => encodeMessage('MultiPart', part));
+  }
 
   /** Returns null if the attempt should be repeated. */
   async attempt<Method extends ServiceMethod>(
@@ -60,7 +71,7 @@ export class RecipeCalls {
   ): Promise<ServiceResponse<Method> | null> {
     const { core } = this;
     const { chroot, credentials, lastZxidSeen } = core;
-    const { path, waitMs = 0 } = fields;
+    const { path, waitMs = 0, parts = [] } = fields;
     if (credentials.sessionId === 0) throw new GroveError(ErrorCode.NOTREADONLY, path);
     const { forHold } = this.auth;
     // A retry of Hold finds its node by the ID, so the zxid need only keep this attempt from arriving after the ID is forgotten.
@@ -84,7 +95,12 @@ export class RecipeCalls {
       // The token may have expired during the wait, after the session has renewed it.
       if (code === ErrorCode.AUTHFAILED && forHold !== this.auth.forHold) return null;
       const reportedPath = chroot === null ? outcome.path : (chroot.toClient(outcome.path) ?? '');
-      throw new GroveError(code, reportedPath || path, detail, zxid, retryAfterMs, causeName);
+      const error = new GroveError(code, reportedPath || path, detail, zxid, retryAfterMs, causeName);
+      const failed = failedParts.get(outcome);
+      if (failed === undefined) throw error;
+      const codeAt = (part: number): number => (part < failed ? ErrorCode.OK : part === failed ? code : ErrorCode.RUNTIMEINCONSISTENCY);
+      const results = parts.map((_, part) => ({ code: codeAt(part), result: null }));
+      throw new MultiError(error, results);
     }
     const response = decodeMessage(`${method}Response`, outcome);
     if (response === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, `${core.endpoint} sent a malformed response`);

@@ -1,6 +1,7 @@
-import { Right, anyone } from '@grove/typescript';
+import { once } from 'node:events';
+import { MultiError, Right, anyone } from '@grove/typescript';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
-import { WaitTimeoutError, connectRecipes, type Queue, type Recipes } from '@grove/typescript/recipes';
+import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/typescript/recipes';
 import { until } from '../../cluster/until';
 
 let replica: LocalCluster;
@@ -20,6 +21,9 @@ afterAll(async () => {
 const fail = (): never => {
   throw new Error('planned failure');
 };
+const hang = (): Promise<never> => new Promise(() => undefined);
+/** Completes the next item, and returns the number of that attempt. */
+const nextAttempt = (path: string): Promise<number> => grove.queue(path).take(({ attempt }) => attempt, { timeoutMs: 0 });
 const childrenOf = async (path: string) => (await grove.client.getChildren(path)).children;
 const kindOf = async (path: string) => (await grove.client.exists(path))?.kind;
 
@@ -72,6 +76,111 @@ describe('retries', () => {
     await queue.put('a');
     await queue.take(() => grove.client.delete('/retry/deleted/attempts', { subtree: true }));
     expect(await queue.size()).toBe(0);
+  });
+});
+
+describe('endings', () => {
+  test('a failure after timeoutMs has passed is an attempt, not a cancellation', async () => {
+    await grove.queue('/end/late').put('a');
+    const failLate = (): Promise<never> => once(AbortSignal.timeout(600), 'abort').then(fail);
+    await expect(grove.queue('/end/late').take(failLate, { timeoutMs: 500 })).rejects.toThrow('planned');
+    expect(await nextAttempt('/end/late')).toBe(2);
+  });
+
+  test.each<[string, unknown]>([
+    ['an object without a prototype', Object.create(null)],
+    ['a message that is cut inside a character', new Error(`x${'😀'.repeat(200)}`)],
+  ])('a handler can throw %s', async (name, thrown) => {
+    const queue = grove.queue(`/end/${name}`);
+    await queue.put('a');
+    await expect(queue.take(jest.fn().mockRejectedValue(thrown))).rejects.toBe(thrown);
+    expect(await nextAttempt(queue.path)).toBe(2);
+  });
+
+  test('take rejects at the processing timeout, without waiting for the handler', async () => {
+    await grove.queue('/end/overdue').put('a');
+    await expect(grove.queue('/end/overdue').take(hang, { processingTimeoutMs: 50 })).rejects.toMatchObject({ lost: 'timed out' });
+    expect(await nextAttempt('/end/overdue')).toBe(2);
+  });
+
+  test('a failing operation of the completion is reported like that of a multi', async () => {
+    await grove.queue('/end/multi').put('a');
+    const operations = [
+      { type: 'create', path: '/end/created', data: '' },
+      { type: 'delete', path: '/end/missing' },
+      { type: 'check', path: '/end' },
+    ] as const;
+    const error = await grove
+      .queue('/end/multi')
+      .take((item) => item.onCompletion(...operations))
+      .catch((caught: unknown) => caught);
+    const expected = (await grove.client.multi(operations).catch((caught: unknown) => caught)) as MultiError;
+    expect(error).toBeInstanceOf(MultiError);
+    expect(error).toMatchObject({ code: expected.code, results: expected.results.map(({ code }) => ({ code })) });
+    expect(await kindOf('/end/created')).toBeUndefined();
+  });
+
+  test("P12: the completion's operations fail while the client has a lost lock", async () => {
+    await using own = await connectAnother();
+    await own.queue('/end/guarded').put('a');
+    await using lock = await own.lock('/end/lock');
+    await Promise.all([once(lock.signal, 'abort'), grove.client.delete(lock.znode)]);
+    const taking = own.queue('/end/guarded').take((item) => item.onCompletion({ type: 'create', path: '/end/unguarded', data: '' }));
+    await expect(taking).rejects.toMatchObject({ name: 'LOCKEXPIRED' });
+    expect(await kindOf('/end/unguarded')).toBeUndefined();
+  });
+
+  test('an item rejects calls after its handler has ended', async () => {
+    await grove.queue('/end/ended').put('a');
+    const item = await grove.queue('/end/ended').take((taken) => taken);
+    expect(() => item.handBack()).toThrow('has ended');
+    expect(() => item.onCompletion()).toThrow('has ended');
+  });
+
+  test('a close that does not wait still hands back the item of a running handler', async () => {
+    const own = await connectAnother();
+    await own.queue('/end/closed').put('a');
+    const started = Promise.withResolvers<TakenItem>();
+    const taking = own.queue('/end/closed').take((item) => (started.resolve(item), hang()));
+    await started.promise;
+    await Promise.all([own.close({ signal: AbortSignal.abort() }), expect(taking).rejects.toThrow('the client was closed')]);
+    expect(await nextAttempt('/end/closed')).toBe(1);
+  });
+});
+
+describe('work', () => {
+  test('a close with waitForHoldersMs lets a job finish, whatever stopTimeoutMs is', async () => {
+    const own = await connectAnother();
+    await own.queue('/work/closed').put('a');
+    let closed: Promise<void> | undefined;
+    const handler = (): Promise<unknown> => {
+      closed = own.close({ waitForHoldersMs: 60_000 });
+      return once(AbortSignal.timeout(100), 'abort');
+    };
+    await own.queue('/work/closed').work(handler, { stopTimeoutMs: 0 });
+    await closed;
+    expect(await grove.queue('/work/closed').size()).toBe(0);
+  });
+
+  test('an error is logged by default, and an onError that throws ends the worker', async () => {
+    const queue = grove.queue('/work/errors');
+    await queue.put('a');
+    const stopping = new AbortController();
+    const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => stopping.abort());
+    await queue.work(fail, { signal: stopping.signal, retryDelayMs: 0 });
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/\/work\/errors.*planned failure/)]]);
+    warn.mockRestore();
+    const onError = (): never => {
+      throw new Error('fatal');
+    };
+    await expect(queue.work(fail, { onError })).rejects.toThrow('fatal');
+  });
+
+  test('a worker that is already stopped takes nothing', async () => {
+    await grove.queue('/work/stopped').put('a');
+    const handler = jest.fn();
+    await grove.queue('/work/stopped').work(handler, { signal: AbortSignal.abort() });
+    expect(handler).not.toHaveBeenCalled();
   });
 });
 
@@ -128,6 +237,14 @@ describe('arguments', () => {
     ['priority must be', (queue) => queue.put('b', { priority: 1.5 })],
     ['retryDelayMs must be', (queue) => queue.take(work, { retryDelayMs: -1 })],
     ['maxRetryDelayMs must be', (queue) => queue.take(work, { maxRetryDelayMs: NaN })],
+    ['maxAttempts must be at least 1', (queue) => queue.take(work, { maxAttempts: 0 })],
+    ['processingTimeoutMs must be a 32-bit integer', (queue) => queue.take(work, { processingTimeoutMs: 2 ** 31 })],
+    ['pass the work function first', (queue) => queue.work({} as never)],
+    ['unknown option timeoutMs', (queue) => queue.work(work, { timeoutMs: 5 } as never)],
+    ['concurrency must be at least 1', (queue) => queue.work(work, { concurrency: 0 })],
+    ['stopTimeoutMs must be', (queue) => queue.work(work, { stopTimeoutMs: Infinity })],
+    ['onError must be a function', (queue) => queue.work(work, { onError: console as never })],
+    ['BADARGUMENTS', () => grove.queue('/arguments/..').work(work, { concurrency: 2 })],
     ['pass a string', (queue) => queue.put({} as never)],
   ])('%s (%#)', async (message, call) => {
     const queue = grove.queue('/arguments');

@@ -1,3 +1,4 @@
+import { format } from 'node:util';
 import { ErrorCode, GroveError, brandError, type GroveClient } from '../index';
 
 /**
@@ -8,8 +9,11 @@ import { ErrorCode, GroveError, brandError, type GroveClient } from '../index';
  * - `deleted`: another client deleted the lock node.
  * - `access revoked`: the session can no longer read the lock node.
  * - `released`: the holder released the lock.
+ * - `timed out`: the `processingTimeoutMs` of a queue item has passed.
  */
-export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released';
+export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released' | 'timed out';
+
+export const PROCESSING_TIMED_OUT = 'the processing timeout has passed';
 
 const explanations: Readonly<Record<LossReason, string>> = {
   'in doubt':
@@ -18,6 +22,7 @@ const explanations: Readonly<Record<LossReason, string>> = {
   deleted: 'its lock node was deleted, so another client may hold the lock',
   'access revoked': 'the session is no longer allowed to read the lock node, so the client could not detect its deletion',
   released: 'it was released',
+  'timed out': PROCESSING_TIMED_OUT,
 };
 
 /**
@@ -77,6 +82,11 @@ export function sessionOverError(path: string, client: GroveClient, isClosing = 
 /** Returns the error for a hold whose session is unconfirmed. */
 export function inDoubtError(path: string, { session: { knownCause } }: GroveClient): HoldLostError {
   return new HoldLostError(path, 'in doubt', knownCause === null ? undefined : `${knownCause}, so another client may acquire the lock`);
+}
+
+/** Returns the message of anything that a handler can throw. */
+export function messageOf(error: unknown): string {
+  return format('%s', error instanceof Object && 'message' in error ? error.message : error);
 }
 
 export function hasCode(error: unknown, ...codes: readonly number[]): boolean {

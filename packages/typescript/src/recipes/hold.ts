@@ -132,7 +132,7 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Makes the application's writes independent of this hold, because none of its code runs under the hold any more.
+   * Makes the application's writes independent of this hold.
    * @internal
    */
   stopGuarding(): void {
@@ -190,7 +190,11 @@ export class Hold implements AsyncDisposable {
     this.lose('released');
   }
 
-  private lose(reason: LossReason): void {
+  /**
+   * Aborts the signal, unless it is aborted already.
+   * @internal
+   */
+  lose(reason: LossReason): void {
     if (reason === 'deleted' || reason === 'access revoked') this.blockWrites();
     if (this.isLost) return;
     this.isLost = true;

@@ -13,7 +13,7 @@ export { HoldLostError, WaitTimeoutError } from './errors';
 export type { LossReason } from './errors';
 export type { Hold } from './hold';
 export type { LeaderObserver } from './leader-observer';
-export type { PutOptions, Queue, TakeOptions, TakenItem } from './queue';
+export type { PutOptions, Queue, TakeOptions, TakenItem, WorkOptions } from './queue';
 export { Recipes } from './recipes';
 export type { Work } from './recipes';
 export type { Registration } from './register';

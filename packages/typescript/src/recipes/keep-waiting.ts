@@ -13,7 +13,7 @@ const REFUSALS = [ErrorCode.NOAUTH, ErrorCode.AUTHFAILED, ErrorCode.QUOTAEXCEEDE
  */
 export async function keepWaiting<T>(
   sessions: Sessions,
-  { path, signal, progress }: Deadline,
+  { path, signal, progress }: Pick<Deadline, 'path' | 'signal' | 'progress'>,
   attempt: (client: GroveClient) => Promise<T | null>,
 ): Promise<T> {
   for (;;) {

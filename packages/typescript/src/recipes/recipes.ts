@@ -68,8 +68,9 @@ export class Recipes implements AsyncDisposable {
    * Aborts the signals of all holders, and waits for their functions and for the pending writes of the client, queues, counters and
    * barriers. Then closes the session, which releases all locks, permits and leaderships and removes all service registrations.
    *
-   * If a function is still running after 5 s, `close` resolves, and the session is closed after the function has ended. If the cluster is
-   * unreachable, `close` resolves after a further 5 s; the cluster then releases everything when the session expires.
+   * If a function is still running after 5 s, `close` resolves, and the session is closed after the function has ended. A queue
+   * handler does not delay that: its item is handed back. If the cluster is unreachable, `close` resolves after a further 5 s; the cluster
+   * then releases everything when the session expires.
    */
   async close(options?: RecipesCloseOptions): Promise<void> {
     await this.sessions.close(checkedCloseOptions(options));

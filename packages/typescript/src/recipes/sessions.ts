@@ -84,6 +84,11 @@ export class Sessions {
   readonly writes = new OpenCalls();
   /** The functions that run under a lock, permit, leadership or queue claim. */
   readonly tasks = new OpenCalls();
+  /** The takes of queue items, each from its first request until its outcome is recorded. */
+  readonly takes = new OpenCalls();
+  private readonly abandon = new AbortController();
+  /** A signal that is aborted when `close` has stopped waiting for the handlers of queue items. */
+  readonly abandoning: AbortSignal = this.abandon.signal;
   private readonly recall = new AbortController();
   /** A signal that is aborted when `close` tells the holders to stop. */
   readonly recalling: AbortSignal = this.recall.signal;
@@ -99,7 +104,7 @@ export class Sessions {
     /** The ACL of every znode that the recipes create. Default: the ACL of its nearest existing ancestor. */
     readonly acl?: readonly Acl[],
   ) {
-    setMaxListeners(0, this.closed, this.draining, this.recalling);
+    setMaxListeners(0, this.closed, this.draining, this.recalling, this.abandoning);
     this.reportedState = current.state;
     this.follow(current);
   }
@@ -165,7 +170,7 @@ export class Sessions {
   }
 
   /** The client cannot tell which lock protects a write of the application, so each depends on all of them (P12). */
-  private checkWrite(path: string): void {
+  checkWrite(path: string): void {
     if (this.holds.lost.size === 0 || this.isClosed) return;
     const [hold] = this.holds.lost;
     throw new GroveError(ErrorCode.LOCKEXPIRED, path, `this client has lost the lock ${hold?.path}; stop the work, and release that lock`);
@@ -204,12 +209,15 @@ export class Sessions {
     // Closing the session admits the next holders, so it must wait for the tasks however long they take. The caller need not, and may be
     // such a task itself.
     if (!this.tasks.isEmpty) await this.untilFinished(this.tasks, signal);
-    if (this.tasks.isEmpty) await this.closeSession(signal);
+    this.abandon.abort();
+    // Even after `signal`, the hand-backs precede the end of the session, which the server would count as a failed attempt.
+    const isStalled = !this.takes.isEmpty && !(await this.untilFinished(this.takes));
+    if (this.tasks.isEmpty) await this.closeSession(signal, isStalled);
     else void this.tasks.ended().then(() => this.closeSession(signal));
   }
 
-  private async closeSession(signal: AbortSignal | undefined): Promise<void> {
-    const isStalled = !this.writes.isEmpty && !(await this.untilFinished(this.writes, signal));
+  private async closeSession(signal: AbortSignal | undefined, isStalled = false): Promise<void> {
+    isStalled ||= !this.writes.isEmpty && !(await this.untilFinished(this.writes, signal));
     this.isClosed = true;
     this.closing.abort(closedError());
     // Do not wait a second time for a cluster that is unreachable.

@@ -25,7 +25,7 @@ export interface WaitOptions {
 export const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
 
 /** Returns the part of a call's options that a Deadline accepts. */
-export function waitOptionsOf({ timeoutMs, signal }: WaitOptions): WaitOptions {
+export function waitOptionsOf({ timeoutMs, signal }: { [Name in keyof WaitOptions]: WaitOptions[Name] | undefined }): WaitOptions {
   return { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal !== undefined && { signal }) };
 }
 

@@ -4,28 +4,20 @@ import type { Hold, Leader } from '@grove/typescript/recipes';
 import { bytes, send, type Handlers } from './messages';
 import { handles } from './recipes';
 
-type Operation =
-  | 'lead'
-  | 'observeLeader'
-  | 'contend'
-  | 'counterAdd'
-  | 'queuePut'
-  | 'queueTake'
-  | 'doubleBarrier'
-  | `barrier${'Create' | 'Remove' | 'Wait'}`;
+type Operation = 'lead' | 'observeLeader' | 'contend' | 'counterAdd' | 'doubleBarrier' | `barrier${'Create' | 'Remove' | 'Wait'}`;
 
 class Rejected extends Error {}
 
-/** Resolves with the value that `run` passes to `enter`. `enter` returns on `release`, and rejects on `reject` or `closing`. */
+/** Resolves with the value that `run` passes to `enter`. `enter` returns on `release`, and rejects on `closing`. */
 function stayInside(id: number, closing: AbortSignal, run: (enter: (result: object) => Promise<void>) => Promise<void>): Promise<object> {
   return new Promise((entered, failed) => {
     const enter = (result: object): Promise<void> =>
       new Promise((leave, fail) => {
-        const ending = (end: () => void) => (): Promise<void> => {
-          end();
+        const release = (): Promise<void> => {
+          leave();
           return finished;
         };
-        handles.set(id, { release: ending(leave), reject: ending(() => fail(new Rejected())) });
+        handles.set(id, { release });
         closing.addEventListener('abort', () => fail(new Rejected()));
         entered(result);
       });
@@ -78,12 +70,6 @@ export const coordinationHandlers: Handlers<Operation> = {
     await grove.counter(path).add(1, { signal });
     return {};
   },
-  queuePut: async ({ path, data, ...options }, { grove, signal }) => {
-    await grove.queue(path).put(bytes(data), { ...options, signal });
-    return {};
-  },
-  queueTake: ({ path }, { id, grove, signal }) =>
-    stayInside(id, grove.closing, (enter) => grove.queue(path).take(({ data, attempt }) => enter({ data, attempt }), { signal })),
   barrierCreate: async ({ path }, { grove, signal }) => {
     await grove.barrier(path).create({ signal });
     return {};

@@ -6,6 +6,7 @@ import type { ConnectArguments, HandleResults } from '../protocol';
 import { coordinationHandlers } from './coordination';
 import { reportOf, send, type Call } from './messages';
 import { pipelineHandlers } from './pipeline';
+import { queueHandlers } from './queues';
 import { handles, recipeHandlers } from './recipes';
 import { treeHandlers } from './tree';
 
@@ -25,6 +26,7 @@ const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<un
   ...treeHandlers,
   ...recipeHandlers,
   ...coordinationHandlers,
+  ...queueHandlers,
   ...pipelineHandlers,
   close: (_, { grove }) => grove.close(),
 };
@@ -58,11 +60,13 @@ async function execute(
   if (method !== undefined) return method(fields as never);
   const [grove, handler] = [clients.get(client), handlers[op]];
   if (grove === undefined || handler === undefined) throw new Error(`unknown operation, client or handle in request ${id} (${op})`);
-  if (timeoutMs === undefined) return handler(fields as never, { id, grove, signal: cancel });
+  if (timeoutMs === undefined) return handler(fields as never, { id, client, grove, signal: cancel });
   // AbortSignal.any holds its sources weakly, so the timeout signal must stay referenced until the call ends.
   const timeout = AbortSignal.timeout(timeoutMs);
   timeouts.add(timeout);
-  return handler(fields as never, { id, grove, signal: AbortSignal.any([cancel, timeout]) }).finally(() => timeouts.delete(timeout));
+  return handler(fields as never, { id, client, grove, signal: AbortSignal.any([cancel, timeout]) }).finally(() =>
+    timeouts.delete(timeout),
+  );
 }
 
 async function respond(request: Request): Promise<void> {

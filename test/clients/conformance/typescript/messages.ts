@@ -5,6 +5,8 @@ import type { ClientOperations, ErrorReport } from '../protocol';
 /** What an operation needs besides its own arguments. */
 export interface Call {
   readonly id: number;
+  /** The handle of `grove`. */
+  readonly client: number;
   readonly grove: Recipes;
   /** Aborted by `cancel` or after `timeoutMs`. */
   readonly signal: AbortSignal;

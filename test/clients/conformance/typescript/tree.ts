@@ -2,11 +2,12 @@ import type { Acl, FreshnessOptions, MultiPartInput } from '@grove/typescript';
 import type { AclEntry, ClientOperations, MultiPart } from '../protocol';
 import type { coordinationHandlers } from './coordination';
 import { bytes, type Handlers } from './messages';
+import type { queueHandlers } from './queues';
 import type { recipeHandlers } from './recipes';
 
 type TreeOperation = Exclude<
   keyof ClientOperations,
-  'close' | 'queueWork' | 'stopWork' | 'pipeline' | 'polledWatch' | keyof typeof recipeHandlers | keyof typeof coordinationHandlers
+  'close' | 'pipeline' | 'polledWatch' | keyof typeof queueHandlers | keyof typeof recipeHandlers | keyof typeof coordinationHandlers
 >;
 
 function freshness({ linearizable, minZxid }: ClientOperations['getData'][0], signal: AbortSignal): FreshnessOptions {
