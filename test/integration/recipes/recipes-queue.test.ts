@@ -258,6 +258,9 @@ describe('arguments', () => {
     const queue = grove.queue('/numeric-strings');
     await queue.put('a', { delayMs: '20' as never });
     expect(await queue.take(({ text }) => text, { timeoutMs: '10000' as never })).toBe('a');
+    await queue.put('b');
+    await expect(queue.take(hang, { maxAttempts: '1', processingTimeoutMs: '200' } as never)).rejects.toThrow('processing timeout');
+    expect(await queue.size()).toBe(0);
   });
 });
 

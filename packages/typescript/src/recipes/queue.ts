@@ -196,14 +196,15 @@ export class Queue {
   private claim(deadline: Deadline, options: TakeOptions, progress = deadline.progress): Promise<Claim> {
     const { signal } = deadline;
     const { sessions, path } = this;
-    const limits = { maxAttempts: Number(options.maxAttempts ?? 0), processingTimeoutMs: Number(options.processingTimeoutMs ?? 0) };
+    const { acl } = sessions;
+    const { maxAttempts = 0, processingTimeoutMs = 0 } = options;
     return keepWaiting(sessions, { path, signal, progress }, (client) => {
       const id = randomUUID();
       const { promise: recorded, resolve: onRecorded }: PromiseWithResolvers<void> = Promise.withResolvers();
       void sessions.takes.track(recorded);
       return untilHeld(
         deadline,
-        (waitMs) => callService(sessions, client, 'TakeItem', { path, id, waitMs, acl: sessions.acl, ...limits }, signal),
+        (waitMs) => callService(sessions, client, 'TakeItem', { path, id, waitMs, acl, maxAttempts, processingTimeoutMs }, signal),
         async (grant) => {
           const { item, znode, token, data, attempt } = grant;
           const hold = await acceptGrant(sessions, client, `${this.entries}/${nameOf(znode)}`, grant, signal);
