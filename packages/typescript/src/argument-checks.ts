@@ -8,7 +8,10 @@ export interface OptionType {
 
 export type OptionTypes = Readonly<Record<string, OptionType | undefined>>;
 
-/** Converts an option value to a number. Numeric strings, such as those from environment variables, are accepted. */
+/**
+ * Converts an option value to a number. Numeric strings, such as those from environment variables, are accepted.
+ * @internal
+ */
 export function numberOf(value: unknown): number {
   if (typeof value === 'number') return value;
   return typeof value === 'string' && value.trim() !== '' ? Number(value) : NaN;

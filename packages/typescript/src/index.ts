@@ -2,7 +2,7 @@ export { pause } from './abort-listeners';
 export { changePolicy, createPolicy, newUser, readPolicy } from './access-policy';
 export { RelayError } from './admin-call';
 export type { MembershipOptions, UnaryOptions } from './admin-call';
-export { checkFunction, checkOptions, isObjectLiteral, optionTypes } from './argument-checks';
+export { checkFunction, checkOptions, isObjectLiteral, numberOf, optionTypes } from './argument-checks';
 export { GroveClient } from './client';
 export type { AddWatchOptions, AuthOptions, ChildrenOptions, ConnectOptions, CreateOptions } from './client-options';
 export type { DeleteOptions, FreshnessOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions } from './client-options';

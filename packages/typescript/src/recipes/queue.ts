@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, decodeJson, type DataInput, type GroveClient, type MultiPartInput } from '../index';
+import { ErrorCode, decodeJson, numberOf, type DataInput, type GroveClient, type MultiPartInput } from '../index';
 import { textOf } from './cached-znodes';
 import {
   HoldLostError,
@@ -196,15 +196,14 @@ export class Queue {
   private claim(deadline: Deadline, options: TakeOptions, progress = deadline.progress): Promise<Claim> {
     const { signal } = deadline;
     const { sessions, path } = this;
-    const { acl } = sessions;
-    const { maxAttempts = 0, processingTimeoutMs = 0 } = options;
+    const limits = { maxAttempts: numberOf(options.maxAttempts ?? 0), processingTimeoutMs: numberOf(options.processingTimeoutMs ?? 0) };
     return keepWaiting(sessions, { path, signal, progress }, (client) => {
       const id = randomUUID();
       const { promise: recorded, resolve: onRecorded }: PromiseWithResolvers<void> = Promise.withResolvers();
       void sessions.takes.track(recorded);
       return untilHeld(
         deadline,
-        (waitMs) => callService(sessions, client, 'TakeItem', { path, id, waitMs, acl, maxAttempts, processingTimeoutMs }, signal),
+        (waitMs) => callService(sessions, client, 'TakeItem', { path, id, waitMs, acl: sessions.acl, ...limits }, signal),
         async (grant) => {
           const { item, znode, token, data, attempt } = grant;
           const hold = await acceptGrant(sessions, client, `${this.entries}/${nameOf(znode)}`, grant, signal);
