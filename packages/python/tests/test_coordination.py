@@ -80,7 +80,7 @@ def test_a_queue_orders_delays_and_retries_its_items(client: Client) -> None:
     for _ in range(4):
         item = queue.take(timeout=0, retry_delay=60)
         taken.append((item.text, item.attempt))
-        item.close() if item.text == "failing" else item.release()
+        item.fail("broken") if item.text == "failing" else item.complete()
     assert taken == [("failing", 1), ("a", 1), ("failing", 2), ("b", 1)]
     with pytest.raises(WaitTimeoutError, match="none is available"):
         queue.take(timeout=0.1)

@@ -245,9 +245,7 @@ def test_writes_fail_until_a_lost_lock_is_released(client: Client) -> None:
 @pytest.mark.parametrize("is_released", [False, True])
 def test_a_stalled_write_does_not_outlast_its_lock(client: Client, proxy: Proxy, is_released: bool) -> None:
     with connect(proxy.endpoint, session_timeout=3) as remote:
-        claim = remote.queue("/q")
-        claim.put("")
-        held = claim.take()
+        held = remote.lock("/l")
         remote.register("/s")
         if is_released:
             held.release()

@@ -8,6 +8,7 @@ import queue
 import threading
 import time
 from collections.abc import Callable
+from typing import Any
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
@@ -17,6 +18,7 @@ from .._recipes.participant import HoldKeeper
 from .._types import Data, State
 
 UpdatedData = Data
+StopEvent = threading.Event
 
 CALLS_OVERLAP = False
 """No other call is ordered after a call that still blocks."""
@@ -139,6 +141,23 @@ def checked_work[A, T](function: Callable[[A], T]) -> Callable[[A], T]:
     return work
 
 
+def spawner() -> Callable[[Callable[[Any], None], Any], concurrent.futures.Future[None]]:
+    """Returns a function that starts a call in a daemon thread, so that a hung call cannot delay the exit."""
+
+    def spawn(function: Callable[[Any], None], argument: Any) -> concurrent.futures.Future[None]:
+        def run() -> None:
+            try:
+                function(argument)
+            finally:
+                done.set_result(None)
+
+        done = concurrent.futures.Future[None]()
+        threading.Thread(target=run, name="grovekeeper-worker", daemon=True).start()
+        return done
+
+    return spawn
+
+
 def opener[T](function: T) -> T:
     return function
 
@@ -151,6 +170,9 @@ class BodyGuard:
 
     def finish(self, error: BaseException | None) -> bool:
         return False
+
+    def is_interruption(self, error: BaseException) -> bool:
+        return not isinstance(error, Exception)
 
 
 def state_reporter(listener: Callable[[State], object]) -> Callable[[State | None], None]:

@@ -43,8 +43,8 @@ def close_after_writes(
         drain.hurry()
 
 
-class Handle[R: Resource]:
-    """A thread-safe object that works in the background until it or its client is closed."""
+class ResourceOwner[R: Resource]:
+    """Starts and stops a resource from the application's thread or task."""
 
     def __init__(self, resource: R) -> None:
         self._resource = resource
@@ -61,6 +61,10 @@ class Handle[R: Resource]:
     def _close(self, limit: float) -> None:
         if not self._scope.detached:
             wait_for_cleanup(self._scope.shielded(self._resource.close(limit)))
+
+
+class Handle[R: Resource](ResourceOwner[R]):
+    """A thread-safe object that works in the background until it or its client is closed."""
 
     def close(self) -> None:
         """Stops the background work and releases what the object holds. Waits at most 3 s for the cluster."""
@@ -168,26 +172,14 @@ class Watch(Handle[EventBuffer]):
             raise StopIteration from None
 
 
-class Lock(Handle[HoldKeeper]):
-    """A lock, semaphore permit or leadership that has been acquired. It is valid while its session is.
-
-    Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
-    A lost lock is never restored.
-
-    Every write that the client begins before the release, in any thread or task, takes effect before the lock passes
-    on, or raises LockExpiredError. A lost lock must therefore be released too.
-    """
+class Hold(ResourceOwner[HoldKeeper]):
+    """What a lock and a queue item share: each is held through an ephemeral znode, and can be lost."""
 
     _guard: BodyGuard | None = None
 
-    def _start(self, deadline: float) -> Self:
-        super()._start(deadline)
-        self._resource.begin_use()
-        return self
-
     @property
     def path(self) -> str:
-        """The path of the lock."""
+        """The path of the lock or the queue."""
         return self._resource.path
 
     @property
@@ -197,36 +189,26 @@ class Lock(Handle[HoldKeeper]):
 
     @property
     def znode(self) -> str:
-        """The path of the lock node."""
+        """The path of the lock node, or of the znode that claims the item."""
         return self._resource.node.znode
 
     @property
     def held(self) -> bool:
-        """True if the lock is valid now. Each access reads the clock, so the result is correct after a pause."""
+        """True if the lock or item is held now. Each access reads the clock, so the result is correct after a pause."""
         return self._resource.held
 
     def check(self) -> None:
-        """Raises LockLostError unless the lock is valid now. Call it before each step of the protected work."""
+        """Raises LockLostError unless the lock or item is held now. Call it before each step of the work."""
         if not self.held:
             raise self._resource.loss() or LockLostError("the lock was already released", self.path)
 
     def wait_lost(self, timeout: float | None = None) -> bool:
-        """Waits until the lock is no longer held. Returns False if it is still held after `timeout` seconds."""
+        """Waits until the lock or item is no longer held. Returns False if it still is after `timeout` seconds."""
         keeper, limit = self._resource, checked_wait(timeout)
         try:
             return wait(self._scope.submit(keeper.await_end(limit)))
         except ClosedError:
             return True
-
-    def release(self) -> None:
-        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
-        self._release(succeeded=True)
-        if (loss := self._resource.loss()) is not None:
-            raise loss
-
-    def close(self) -> None:
-        """Releases the lock like `release`, but reports no loss."""
-        self._release(succeeded=False)
 
     def _release(self, succeeded: bool) -> None:
         if self._scope.detached:
@@ -250,9 +232,8 @@ class Lock(Handle[HoldKeeper]):
 
     def __enter__(self) -> Self:
         if self._guard is not None:
-            raise RuntimeError("a Lock can be entered only once; acquire a new one from the client")
+            raise RuntimeError(f"a {type(self).__name__} can be entered only once; acquire a new one from the client")
         self._guard = BodyGuard(self._resource)
-        self._resource.begin_block()
         return self
 
     def __exit__(
@@ -266,6 +247,37 @@ class Lock(Handle[HoldKeeper]):
         # KeyboardInterrupt, SystemExit and the application's own cancellations take precedence over the loss.
         if error is None or ended_by_loss or isinstance(error, Exception):
             raise loss from error
+
+
+class Lock(Hold):
+    """A lock, semaphore permit or leadership that has been acquired. It is valid while its session is.
+
+    Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
+    A lost lock is never restored.
+
+    Every write that the client begins before the release, in any thread or task, takes effect before the lock passes
+    on, or raises LockExpiredError. A lost lock must therefore be released too.
+    """
+
+    def _start(self, deadline: float) -> Self:
+        super()._start(deadline)
+        self._resource.begin_use()
+        return self
+
+    def release(self) -> None:
+        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
+        self._release(succeeded=True)
+        if (loss := self._resource.loss()) is not None:
+            raise loss
+
+    def close(self) -> None:
+        """Releases the lock like `release`, but reports no loss."""
+        self._release(succeeded=False)
+
+    def __enter__(self) -> Self:
+        super().__enter__()
+        self._resource.begin_block()
+        return self
 
 
 class Registration(Handle[InstanceKeeper]):

@@ -298,6 +298,8 @@ class Connection(Cluster):
             for node in self.nodes.owned:
                 if node.is_granted:
                     node.end(CLOSED)
+                if node.is_claim:
+                    node.remove()
             releases = [node.settled for node in self.nodes.owned if node.is_unwanted]
         silence = await self.drain.wait(writes, releases)
         self.main.end(errors.ClosedError(CLOSED))

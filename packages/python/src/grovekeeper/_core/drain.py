@@ -35,8 +35,10 @@ class Drain:
             while not write.finished and now() < min(started + self.timeout, self._hurried_until):
                 await asyncio.sleep(0.005)
             answered = answered if write.answer is None else now()
+        # The releases follow the writes.
+        release_deadline = answered + _RELEASE_WAIT
         for release in releases:
-            while not release.done() and now() < min(started + _RELEASE_WAIT, self._hurried_until):
+            while not release.done() and now() < min(release_deadline, self._hurried_until):
                 await asyncio.sleep(0.005)
             answered = now() if release.done() else answered
         return now() - answered

@@ -90,6 +90,8 @@ class OwnedNode:
         """True once the node stands for a lock, which ends as soon as the session is suspended."""
         self.is_leading = False
         """True while the block of a leadership is running. The node then stays, even after a loss."""
+        self.is_claim = False
+        """True for a take from a queue. The end of its session would count as a crash, so a close removes it first."""
         self.late_loss: str | None = None
         """The reason for a loss that was detected only during the release."""
         self.settled: concurrent.futures.Future[None] = concurrent.futures.Future()

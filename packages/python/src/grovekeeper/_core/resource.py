@@ -11,6 +11,8 @@ from .exchange import on_refusal
 from .retries import RETRY_INTERVAL
 from .runtime import done_within, log, now
 
+STOPPED = "it was closed"
+
 
 class Resource:
     """Other threads may read the attributes. Methods run on the background loop unless they say otherwise."""
@@ -71,7 +73,7 @@ class Resource:
 
     async def close(self, wait: float) -> None:
         """Stops the resource, and waits at most `wait` seconds for the cleanup, which then continues."""
-        await done_within(self.stop("it was closed"), wait)
+        await done_within(self.stop(STOPPED), wait)
 
     async def pause_after(self, error: GroveError, activity: str, limit: float = math.inf) -> None:
         """Logs a new cause, and waits until the next attempt is due, or for `limit` seconds."""

@@ -24,6 +24,8 @@ UpdatedData = Data | Coroutine[Any, Any, Data]
 CALLS_OVERLAP = True
 """Tasks are ordered by their start, so a call that is awaited can be followed by others."""
 
+StopEvent = asyncio.Event
+
 current_caller = asyncio.current_task
 
 
@@ -105,6 +107,12 @@ def checked_work[T](function: T) -> T:
     return function
 
 
+def spawner() -> Callable[[Callable[[Any], Coroutine[Any, Any, None]], Any], concurrent.futures.Future[None]]:
+    """Returns a function with which any thread can start a call in a task of the running loop."""
+    loop = asyncio.get_running_loop()
+    return lambda function, argument: asyncio.run_coroutine_threadsafe(function(argument), loop)
+
+
 class Opening[H: AbstractAsyncContextManager[Any, None]](Coroutine[Any, Any, H]):
     """A coroutine that returns a closable object, and that also works directly with `async with`."""
 
@@ -166,6 +174,11 @@ class BodyGuard:
         if self._task.uncancel() > self._earlier_cancellations:
             return False
         return isinstance(error, asyncio.CancelledError)
+
+    def is_interruption(self, error: BaseException) -> bool:
+        """Returns True if the body was asked to stop. It can also raise CancelledError by awaiting a cancelled task."""
+        is_cancelled = self._task.cancelling() > self._earlier_cancellations
+        return is_cancelled or not isinstance(error, Exception | asyncio.CancelledError)
 
     def _on_loss(self) -> None:
         # The application's loop may be closed already.
