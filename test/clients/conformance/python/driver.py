@@ -29,6 +29,11 @@ class HeldLock:
     lock: Any
     block: asyncio.Task[None]
     release: Granted
+    """Ends the block. Its result is None, or a function that the block calls last."""
+
+
+def _take_options(request: Json) -> Json:
+    return {"max_attempts": request.get("maxAttempts"), "processing_timeout": seconds(request, "processingTimeoutMs")}
 
 
 def _acquirer(client: Any, request: Json) -> Any:
@@ -36,7 +41,7 @@ def _acquirer(client: Any, request: Json) -> Any:
     path = request["path"]
     timeout = seconds(request, "waitMs" if "waitMs" in request else "timeoutMs")
     if request.get("op") == "queueTake":
-        return functools.partial(client.queue(path).take, timeout=timeout)
+        return functools.partial(client.queue(path).take, timeout=timeout, **_take_options(request))
     if request.get("op") == "doubleBarrier":
         return functools.partial(client.double_barrier, path, request["count"], timeout=timeout)
     method = {
@@ -57,6 +62,7 @@ class Driver:
         self._clients: dict[int, Any] = {}
         self._sessions: dict[int, asyncio.Task[Any]] = {}
         self._handles: dict[int, Any] = {}
+        self._workers: dict[int, asyncio.Task[None]] = {}
         self._requests: dict[int, asyncio.Task[Any]] = {}
         self._background: set[asyncio.Task[Any]] = set()
 
@@ -66,6 +72,7 @@ class Driver:
             self._requests[request["id"]] = task = asyncio.create_task(self._perform(request))
             task.add_done_callback(functools.partial(self._respond, request["id"]))
         await asyncio.gather(*(self._call(client.close) for client in self._clients.values()))
+        self._style.is_exiting = True
 
     def _respond(self, number: int, task: asyncio.Task[Json]) -> None:
         del self._requests[number]
@@ -114,6 +121,15 @@ class Driver:
                 return {}
             case "lock" | "queueTake" | "doubleBarrier":
                 return await self._hold(self._clients[request["client"]], request)
+            case "queueWork":
+                self._workers[request["client"]] = self._spawn(self._work(request))
+                return {}
+            case "stopWork":
+                self._style.stop_work(worker := self._workers[request["client"]], request["client"])
+                await asyncio.wait([worker])
+                if not worker.cancelled():
+                    worker.result()
+                return {}
             case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lead" | "observeLeader":
                 return await self._open(self._clients[request["client"]], request)
         if "handle" in request:
@@ -261,6 +277,20 @@ class Driver:
         item = {"data": encode(lock.data), "attempt": lock.attempt} if request["op"] == "queueTake" else {}
         return {"token": lock.token, "znode": lock.znode, **item}
 
+    async def _work(self, request: Json) -> None:
+        number = request["client"]
+        try:
+            await self._style.work(
+                number,
+                self._clients[number].queue(request["path"]),
+                concurrency=request["concurrency"],
+                stop_timeout=seconds(request, "stopTimeoutMs"),
+                on_error=lambda _: emit({"handle": number, "event": "workError"}),
+                **_take_options(request),
+            )
+        finally:
+            emit({"handle": number, "event": "workEnded"})
+
     async def _use(self, handle: Any, request: Json) -> Json:
         operation = request["op"]
         match operation:
@@ -283,10 +313,19 @@ class Driver:
                 return {"held": handle.lock.held, "token": handle.lock.token}
             case "release" if isinstance(handle, HeldLock):
                 if not handle.release.done():
-                    handle.release.set_result(None)
+                    create = [grovekeeper.op.create(request["create"])] if "create" in request else []
+                    handle.release.set_result(functools.partial(handle.lock.complete, *create) if create else None)
                 await handle.block
+            case "handBack":
+                handle.release.set_result(handle.lock.hand_back)
+                await handle.block
+            case "cancelTake":
+                self._style.interrupt(handle.block, handle.release)
+                await asyncio.wait([handle.block])
+                if not handle.block.cancelled():
+                    handle.block.result()
             case "reject":
-                handle.release.set_exception(RejectedError())
+                handle.release.set_exception(RejectedError("rejected by the test"))
                 with contextlib.suppress(RejectedError):
                     await handle.block
             case "stop" if isinstance(handle, Candidacy):

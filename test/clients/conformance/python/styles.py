@@ -1,6 +1,7 @@
 """The two APIs behind one interface. The blocking API is called from threads, and the asyncio API from tasks."""
 
 import asyncio
+import collections
 import concurrent.futures
 import contextlib
 import threading
@@ -10,9 +11,21 @@ from typing import Any
 
 import grovekeeper
 
-from messages import Json, emit
+from messages import Json, emit, encode
 
 Granted = concurrent.futures.Future[Any]
+
+
+HANG_SECONDS = 60
+
+
+def _begin_job(handle: int, item: Any) -> str:
+    """Reports a job, and returns what its handler must do."""
+    emit({"handle": handle, "event": "job", "data": encode(item.data), "attempt": item.attempt})
+    action: str = item.text[:4]
+    if action == "fail":
+        raise RuntimeError("poison")
+    return "" if action == "hang" and item.attempt > 1 else action
 
 
 class Candidacy:
@@ -43,6 +56,10 @@ class Tally:
 
 class Blocking:
     connect: Any = staticmethod(grovekeeper.connect)
+    is_exiting = False
+
+    def __init__(self) -> None:
+        self._stops = collections.defaultdict[int, threading.Event](threading.Event)
 
     async def call(self, function: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
         result: concurrent.futures.Future[Any] = concurrent.futures.Future()
@@ -82,7 +99,7 @@ class Blocking:
 
     async def hold(self, handle: int, acquire: Callable[[], Any], granted: Granted, release: Granted) -> None:
         def block() -> None:
-            with acquire() as lock:
+            with contextlib.suppress(KeyboardInterrupt), acquire() as lock:
                 granted.set_result(lock)
                 while not release.done():
                     if lock.wait_lost(0.02):
@@ -92,9 +109,29 @@ class Blocking:
                             time.sleep(0.02)
                         if not release.done():
                             return
-                release.result()
+                if (ending := release.result()) is not None:
+                    ending()
 
         await self.call(block)
+
+    def interrupt(self, block: asyncio.Task[None], release: Granted) -> None:
+        release.set_exception(KeyboardInterrupt())
+
+    async def work(self, handle: int, queue: Any, **options: Any) -> None:
+        def handler(item: grovekeeper.QueueItem) -> None:
+            match _begin_job(handle, item):
+                case "hang":
+                    time.sleep(HANG_SECONDS)
+                case "wait":
+                    item.wait_lost()
+                    item.check()
+                case "slow":
+                    time.sleep(1)
+
+        await self.call(queue.work, handler, stop=self._stops[handle], **options)
+
+    def stop_work(self, worker: asyncio.Task[None], handle: int) -> None:
+        self._stops[handle].set()
 
     async def lead(self, handle: int, client: Any, path: str, data: bytes, candidacy: Candidacy) -> None:
         def work(leadership: grovekeeper.Lock) -> None:
@@ -136,6 +173,7 @@ class Blocking:
 
 class Asyncio:
     connect: Any = staticmethod(grovekeeper.aio.connect)
+    is_exiting = False
 
     async def call(self, function: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
         return await function(*arguments, **options)
@@ -154,7 +192,7 @@ class Asyncio:
         async with acquire() as lock:
             granted.set_result(lock)
             try:
-                await asyncio.shield(asyncio.wrap_future(release))
+                ending = await asyncio.shield(asyncio.wrap_future(release))
             except asyncio.CancelledError:
                 if not lock.held:
                     emit({"handle": handle, "event": "lost"})
@@ -162,6 +200,29 @@ class Asyncio:
                     while not release.done() and not lock._scope.closed:
                         await asyncio.sleep(0.02)
                 raise
+            if ending is not None:
+                await ending()
+
+    def interrupt(self, block: asyncio.Task[None], release: Granted) -> None:
+        block.cancel()
+
+    async def work(self, handle: int, queue: Any, **options: Any) -> None:
+        async def handler(item: grovekeeper.aio.QueueItem) -> None:
+            match _begin_job(handle, item):
+                case "hang":
+                    end = time.monotonic() + HANG_SECONDS
+                    while not self.is_exiting and time.monotonic() < end:
+                        with contextlib.suppress(asyncio.CancelledError):
+                            await asyncio.sleep(end - time.monotonic())
+                case "wait":
+                    await asyncio.Event().wait()
+                case "slow":
+                    await asyncio.sleep(1)
+
+        await queue.work(handler, **options)
+
+    def stop_work(self, worker: asyncio.Task[None], handle: int) -> None:
+        worker.cancel()
 
     async def lead(self, handle: int, client: Any, path: str, data: bytes, candidacy: Candidacy) -> None:
         async def work(leadership: grovekeeper.aio.Lock) -> None:
