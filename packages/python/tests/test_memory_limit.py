@@ -1,4 +1,4 @@
-"""A cluster at its memory limit refuses the znodes of the recipes, and its message reaches the application."""
+"""A cluster at its memory limit admits the small znodes of the recipes. Its refusal of large ones is reported."""
 
 import contextlib
 import itertools
@@ -25,13 +25,18 @@ def endpoints() -> Iterator[list[str]]:
         yield replica.endpoints
 
 
+LARGE = bytes(10_000)
 CALLS: dict[str, Callable[[Client], object]] = {
-    "lock": lambda client: client.lock("/l", timeout=1),
-    "lock without waiting": lambda client: client.lock("/l", timeout=0),
-    "take": lambda client: client.queue("/q").take(timeout=1),
-    "take without waiting": lambda client: client.queue("/q").take(timeout=0),
-    "register": lambda client: client.register("/s", timeout=1),
+    "lock": lambda client: client.lock("/l", data=LARGE, timeout=1),
+    "lock without waiting": lambda client: client.lock("/l", data=LARGE, timeout=0),
+    "register": lambda client: client.register("/s", LARGE, timeout=1),
 }
+
+
+def test_a_worker_can_register_lock_and_drain_a_queue(endpoints: list[str]) -> None:
+    with connect(endpoints) as client, client.register("/s", "worker", timeout=10), client.lock("/l", timeout=10):
+        client.queue("/q").take(timeout=10).complete()
+        assert client.queue("/q").size() == 0
 
 
 @pytest.mark.parametrize("name", CALLS)
@@ -42,7 +47,7 @@ def test_a_timeout_names_the_refusal(name: str, endpoints: list[str]) -> None:
 
 def test_a_waiter_logs_the_refusal_once_and_outlasts_it(endpoints: list[str], caplog: pytest.LogCaptureFixture) -> None:
     with ThreadPoolExecutor() as pool, connect(endpoints) as client:
-        waiting = pool.submit(client.lock, "/l")
+        waiting = pool.submit(client.lock, "/l", data=LARGE)
         eventually(lambda: "memory" in caplog.text)
         for index in range(20):
             client.delete(f"/500000-{index}")
