@@ -88,13 +88,11 @@ func (c *Client) holdRecipe(path string, o *options) recipe {
 			}
 			return response, err
 		},
-		leave: func(p *participant) error {
-			return p.call(c.ctx, background, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
-				_, err := stub.Hold(ctx, &pb.HoldRequest{Path: path, Id: p.id, Token: p.token, Release: true, Call: call})
-				// The response has no zxid.
-				c.requireSync()
-				return 0, err
-			})
+		leave: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, call *pb.CallOptions) (int64, error) {
+			_, err := stub.Hold(ctx, &pb.HoldRequest{Path: path, Id: p.id, Token: p.token, Release: true, Call: call})
+			// The response has no zxid.
+			c.requireSync()
+			return 0, err
 		},
 	}
 }

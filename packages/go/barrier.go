@@ -77,11 +77,9 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 			}
 			return entered, err
 		},
-		leave: func(p *participant) error {
-			return p.call(c.ctx, background, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
-				response, err := stub.LeaveBarrier(ctx, &pb.LeaveBarrierRequest{Path: absolute, Id: p.id, Call: call})
-				return response.GetZxid(), err
-			})
+		leave: func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, call *pb.CallOptions) (int64, error) {
+			response, err := stub.LeaveBarrier(ctx, &pb.LeaveBarrierRequest{Path: absolute, Id: p.id, Call: call})
+			return response.GetZxid(), err
 		},
 	})
 	if err == nil {

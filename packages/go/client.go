@@ -48,8 +48,8 @@ type Client struct {
 	state     State
 	// stateSource is the session whose state the client reports.
 	stateSource *sessionStream
-	// tasks holds the locks under which a callback is running, and requires mu.
-	tasks map[*Lock]struct{}
+	// tasks holds the participants that postpone the end of the recipes' session, and requires mu.
+	tasks map[*participant]struct{}
 
 	closing  sync.Once
 	closeErr error
@@ -64,7 +64,7 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{config: config, root: chroot(config.Chroot), held: newHeldLocks(), tasks: map[*Lock]struct{}{}}
+	c := &Client{config: config, root: chroot(config.Chroot), held: newHeldLocks(), tasks: map[*participant]struct{}{}}
 	c.progress.L = &c.mu
 	c.nameHeader = clientNameHeader(config.ClientName)
 	c.pool, c.control = newPools(config)

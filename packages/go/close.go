@@ -34,8 +34,9 @@ func (d droppedWrites) err(closed string) error {
 // registrations and sessions. If the cluster is unreachable, the release is given up after a few seconds, and the lock
 // nodes and sessions expire.
 //
-// Locks and registrations are released only after the callbacks of [Client.Lead], [Client.WithLock], [Queue.Take] and
+// Locks and registrations are released only after the callbacks of [Client.Lead], [Client.WithLock] and
 // [Client.WithDoubleBarrier] have returned. If that takes more than 3 s, Close returns, and the release follows later.
+// A queue item is handed back after its handler has returned, or after those 3 s.
 func (c *Client) Close() error {
 	c.closing.Do(func() {
 		c.locked(func() { c.isClosing = true })
@@ -47,7 +48,8 @@ func (c *Client) Close() error {
 			c.control.close()
 		}
 		// The wait has a limit, because the caller can be one of the callbacks.
-		if c.awaitTasks(cleanupTimeout, anyLock) {
+		c.awaitTasks(cleanupTimeout, anyTask)
+		if c.handBackItems(); c.awaitTasks(0, anyTask) {
 			finish()
 		} else {
 			c.config.Logger.Warn("grove: the closed client keeps its locks until their callbacks have returned")
@@ -67,4 +69,9 @@ func (c *Client) flush(ctx context.Context, only *session.Session) {
 	c.settle(ctx, idempotent, func(r *session.Request) bool {
 		return r.IsWrite && r.IsPendingPipelined() && (only == nil || r.Session == only)
 	})
+}
+
+func (c *Client) hasBegunClosing() (isClosing bool) {
+	c.locked(func() { isClosing = c.isClosing })
+	return isClosing
 }

@@ -65,19 +65,25 @@ func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Cont
 
 func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 	c := l.holder.client
-	c.startTask(l)
+	c.startTask(l.holder)
 	defer func() {
-		c.endTask(l)
-		switch failure := l.Unlock(); {
-		case failure == nil:
-		case err == nil || errors.Is(err, context.Canceled) && !errors.Is(err, ErrOutcomeUnknown):
-			// The cancellation is only a symptom, and callers commonly ignore context.Canceled.
-			err = failure
-		case !errors.Is(err, failure):
-			err = errors.Join(failure, err)
-		}
+		c.endTask(l.holder)
+		err = l.finish(err)
 	}()
 	return fn(l.Context(), l)
+}
+
+// finish releases the lock, and combines a loss with the result of the callback.
+func (l *Lock) finish(err error) error {
+	switch failure := l.Unlock(); {
+	case failure == nil || errors.Is(err, failure):
+		return err
+	case err == nil || errors.Is(err, context.Canceled) && !errors.Is(err, ErrOutcomeUnknown):
+		// The cancellation is only a symptom, and callers commonly ignore context.Canceled.
+		return failure
+	default:
+		return errors.Join(failure, err)
+	}
 }
 
 // hold sets p.lock after a grant. If the session is suspended, the grant may be stale, so hold only waits for the next state.
@@ -97,7 +103,9 @@ func (p *participant) hold(ctx, parent context.Context) error {
 		l.ctx, l.cancel = context.WithCancelCause(parent)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		p.client.held.add(l)
+		if !p.isTake {
+			p.client.held.add(l)
+		}
 		l.startWatch, p.lock = time.AfterFunc(watchDelay, l.watch), l
 	})
 	if p.lock == nil {

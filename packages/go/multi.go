@@ -79,8 +79,8 @@ func (c *Client) Multi(ctx context.Context, ops ...Op) ([]Result, error) {
 	return c.blocking().Multi(ctx, ops...).waitRetrying()
 }
 
-// Multi starts [Client.Multi].
-func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
+// combine returns the multi that consists of ops. If one is invalid, its options have the problem.
+func combine(ops []Op) operation {
 	multi := &pb.MultiRequest{Parts: make([]*pb.MultiPart, len(ops))}
 	o := &options{}
 	combined := operation{request: multi, options: o, isWrite: true, parts: slices.Clone(ops)}
@@ -99,6 +99,12 @@ func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
 		}
 		multi.Parts[i], o.session = op.part, cmp.Or(own, o.session)
 	}
+	return combined
+}
+
+// Multi starts [Client.Multi].
+func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
+	combined := combine(ops)
 	return start(ctx, p, combined, func(answer *pb.Answer) []Result {
 		results := make([]Result, len(ops))
 		for i, part := range answer.GetMulti().GetResults() {

@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -54,9 +55,14 @@ type (
 		option
 		item()
 	}
-	// TakeOption configures [Queue.Take].
-	TakeOption interface {
+	// WorkOption configures [Queue.Work].
+	WorkOption interface {
 		option
+		work()
+	}
+	// TakeOption configures [Queue.Take], and also [Queue.Work].
+	TakeOption interface {
+		WorkOption
 		take()
 	}
 	// NewNodeOption configures a znode that [Client.Create], [Client.Put] or [Client.Update] creates.
@@ -96,6 +102,7 @@ func (setter) cache()             {}
 func (setter) lock()              {}
 func (setter) election()          {}
 func (setter) item()              {}
+func (setter) work()              {}
 func (setter) take()              {}
 func (setter) version()           {}
 
@@ -144,6 +151,10 @@ type options struct {
 
 	priority        int
 	delay, maxDelay time.Duration
+
+	maxAttempts, concurrency       int
+	processingTimeout, stopTimeout time.Duration
+	onError                        func(error)
 }
 
 // collect applies a list of options. A nil option has no effect, so that a caller can set an option conditionally.
@@ -182,17 +193,24 @@ func (o *options) validate(path string) error {
 	return nil
 }
 
-func (o *options) setNodeKind(kind pb.NodeKind) {
-	if o.nodeKind != 0 {
-		o.problem = "use only one of Ephemeral, Container and TTL"
+func (o *options) require(isValid bool, problem string) {
+	if !isValid {
+		o.problem = problem
 	}
+}
+
+// checked returns an option that makes its call fail with the problem unless its arguments are valid.
+func checked(isValid bool, problem string, set setter) setter {
+	return func(o *options) { set(o); o.require(isValid, problem) }
+}
+
+func (o *options) setNodeKind(kind pb.NodeKind) {
+	o.require(o.nodeKind == 0, "use only one of Ephemeral, Container and TTL")
 	o.nodeKind = kind
 }
 
 func (o *options) setLockKind(kind pb.HoldKind) {
-	if o.lockKind != 0 {
-		o.problem = "use only one of ForReading, ForWriting and Permits"
-	}
+	o.require(o.lockKind == 0, "use only one of ForReading, ForWriting and Permits")
 	o.lockKind = kind
 }
 
@@ -200,9 +218,8 @@ func (o *options) setLockKind(kind pb.HoldKind) {
 func Ephemeral(session *Session) CreateOption {
 	return setter(func(o *options) {
 		o.setNodeKind(pb.NodeKind_NODE_KIND_EPHEMERAL)
-		if o.session = session; session == nil {
-			o.problem = "Ephemeral requires a session from NewSession"
-		}
+		o.session = session
+		o.require(session != nil, "Ephemeral requires a session from NewSession")
 	})
 }
 
@@ -225,11 +242,7 @@ func Parents() NewNodeOption { return setter(func(o *options) { o.parents = true
 // WithACL sets the ACL of a new znode. Without this option, everyone has all permissions. A put fails with
 // [ErrInvalidACL] if the znode exists with another ACL.
 func WithACL(acl ...ACL) NewNodeOption {
-	return setter(func(o *options) {
-		if o.acl = encodeACL(acl); len(acl) == 0 {
-			o.problem = "WithACL requires at least one entry"
-		}
-	})
+	return checked(len(acl) > 0, "WithACL requires at least one entry", func(o *options) { o.acl = encodeACL(acl) })
 }
 
 // IfVersion makes the operation fail with [ErrBadVersion] unless the znode has this version. Without a condition, a
@@ -298,9 +311,8 @@ func ForWriting() LockOption {
 func Permits(permits int32) LockOption {
 	return setter(func(o *options) {
 		o.setLockKind(pb.HoldKind_HOLD_KIND_SEMAPHORE)
-		if o.permits = permits; permits < 1 {
-			o.problem = "Permits must be at least 1"
-		}
+		o.permits = permits
+		o.require(permits >= 1, "Permits must be at least 1")
 	})
 }
 
@@ -320,11 +332,7 @@ func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.ma
 
 // Priority sets the priority of an item, from 0 to 999. Lower values are taken first. Default: 100.
 func Priority(priority int) ItemOption {
-	return setter(func(o *options) {
-		if o.priority = priority; priority < 0 || priority > 999 {
-			o.problem = "Priority must be from 0 to 999"
-		}
-	})
+	return checked(priority >= 0 && priority <= 999, "Priority must be from 0 to 999", func(o *options) { o.priority = priority })
 }
 
 // Delay makes an item available only after d, by the leader's clock.
@@ -333,9 +341,31 @@ func Delay(d time.Duration) ItemOption { return setter(func(o *options) { o.dela
 // RetryDelay sets the backoff after an item's second failure, which doubles up to limit. The first retry has no backoff.
 // Default: 100 ms and 1 minute.
 func RetryDelay(first, limit time.Duration) TakeOption {
-	return setter(func(o *options) {
-		if o.delay, o.maxDelay = first, limit; min(first, limit) < 0 {
-			o.problem = "RetryDelay must not be negative"
-		}
-	})
+	return checked(min(first, limit) >= 0, "RetryDelay must not be negative", func(o *options) { o.delay, o.maxDelay = first, limit })
 }
+
+// MaxAttempts moves an item to the queue's dead letters, with its last error, once it has failed n times. An attempt whose
+// worker has crashed counts, but a hand-back does not. Default: 0, which retries without a limit.
+func MaxAttempts(n int) TakeOption {
+	return checked(n >= 0 && n <= math.MaxInt32, "MaxAttempts must be from 0 to 2147483647", func(o *options) { o.maxAttempts = n })
+}
+
+// ProcessingTimeout fails an attempt whose handler is still running after d. The handler's context is then canceled with
+// a cause that matches [ErrLockLost], and the item is retried even if the handler never returns. Default: 0, for no limit.
+func ProcessingTimeout(d time.Duration) TakeOption {
+	return checked(d >= 0 && ceilMillis(d) <= math.MaxInt32, "ProcessingTimeout must be from 0 to 24 days", func(o *options) { o.processingTimeout = d })
+}
+
+// Concurrency sets how many items [Queue.Work] handles at a time. Default: 1.
+func Concurrency(n int) WorkOption {
+	return checked(n >= 1, "Concurrency must be at least 1", func(o *options) { o.concurrency = n })
+}
+
+// StopTimeout sets how long running handlers can continue after the context of [Queue.Work] has ended. Default: 10 s.
+func StopTimeout(d time.Duration) WorkOption {
+	return checked(d >= 0, "StopTimeout must not be negative", func(o *options) { o.stopTimeout = d })
+}
+
+// OnError calls fn with the error of each failed attempt or take of [Queue.Work]. The calls can be concurrent. Without this
+// option, errors go to [Config.Logger].
+func OnError(fn func(error)) WorkOption { return setter(func(o *options) { o.onError = fn }) }

@@ -40,8 +40,10 @@ type participant struct {
 	znode string
 	// release gives the ID up with a call of RecipeService. If it is nil, the removal deletes the znode instead, which is
 	// cheaper and reveals a loss. mzxid is then the expected mzxid.
-	release func() error
+	release recipeCall
 	mzxid   int64
+	// isTake is as in recipe.
+	isTake bool
 	// lock is nil until the grant, and for a registration. Setting it requires client.mu.
 	lock *Lock
 	// isDeleted is true if the znode is known to be gone. Its name may then belong to another session.
@@ -67,7 +69,7 @@ type recipeCall func(context.Context, pb.RecipeServiceClient, *pb.CallOptions) (
 // recipe has the calls and rules in which the recipes differ.
 type recipe struct {
 	enter func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, waitMs int32, call *pb.CallOptions) (grant, error)
-	leave func(*participant) error
+	leave func(ctx context.Context, stub pb.RecipeServiceClient, p *participant, call *pb.CallOptions) (int64, error)
 	// parent is the parent of the holder's context. It is nil for a registration, which gets no Lock.
 	parent context.Context
 	// busyAt is when the wait ends with ErrLockBusy, or zero.
@@ -75,6 +77,9 @@ type recipe struct {
 	// keepsPlace is true if a waiting participant stays during a refusal. Otherwise it leaves, because it could not notice its
 	// turn, and would block the others.
 	keepsPlace bool
+	// isTake is true for a worker of a queue. The client's writes do not depend on its Lock. It leaves explicitly even if the
+	// client is closed, because the cluster counts the end of its session as a failed attempt.
+	isTake bool
 }
 
 // checkRecipePath rejects the paths whose children would have valid paths, or cannot be watched.
@@ -90,7 +95,12 @@ func (c *Client) participate(ctx context.Context, r *recovery, steps recipe) (*p
 	for losses := 0; ; losses++ {
 		p, err := c.newParticipant(ctx, r.path, r.isRetry)
 		if err == nil {
-			p.release = func() error { return steps.leave(p) }
+			p.release = func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+				return steps.leave(ctx, stub, p, call)
+			}
+			if p.isTake = steps.isTake; p.isTake {
+				c.startTask(p)
+			}
 			var isGranted bool
 			if isGranted, err = p.await(ctx, r, steps); isGranted {
 				return p, nil
@@ -188,7 +198,12 @@ func (p *participant) await(ctx context.Context, r *recovery, steps recipe) (isG
 func (p *participant) call(ctx context.Context, kind callKind, wait time.Duration, send recipeCall) error {
 	bound, cancel := bind(ctx, p.ownership)
 	defer cancel()
-	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, anonymous: true, session: p.client.recipes},
+	stream := p.client.recipes
+	if kind == cleanup {
+		// The call outlives the session's stream.
+		stream = nil
+	}
+	err := p.client.callRecipe(bound, call{kind: kind, path: p.recipePath, wait: wait, anonymous: true, session: stream},
 		func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
 			call.SessionId, call.SessionSecret = p.sessionID, p.secret
 			return send(ctx, stub, call)

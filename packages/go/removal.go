@@ -49,8 +49,16 @@ func (p *participant) delete() {
 		return ignoring(err, ErrNoNode, ErrBadArguments) == nil || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil
 	}
 	err := p.tryDelete()
+	if err != nil && p.isTake && c.ctx.Err() != nil {
+		err = p.call(c.ctx, cleanup, 0, p.release)
+	}
 	p.removalErr = err
-	c.locked(func() { delete(recipes.participants, p) })
+	c.locked(func() {
+		if delete(recipes.participants, p); p.isTake {
+			delete(c.tasks, p)
+			c.progress.Broadcast()
+		}
+	})
 	if err == nil {
 		c.catchUp(c.ctx, p.recipePath)
 	}
@@ -85,7 +93,7 @@ func (p *participant) tryDelete() error {
 		return newError(ErrSessionExpired, p.znode, "")
 	}
 	if p.release != nil {
-		return p.release()
+		return p.call(c.ctx, background, 0, p.release)
 	}
 	send := func(request proto.Message, isWrite bool) (*pb.Answer, error) {
 		return start(context.Background(), c.blocking(), operation{path: p.znode, request: request, options: o, isWrite: isWrite}, keepAnswer).waitRetrying()

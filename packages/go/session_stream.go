@@ -458,7 +458,9 @@ func (s *sessionStream) close(kind callKind, request *pb.CloseSessionRequest) er
 	c := s.client
 	if s == c.recipes {
 		// Closing the session releases its locks, which must follow the leaders' tasks and the holders' writes.
-		isLeader := func(l *Lock) bool { return l.isLeading.Load() && l.holder.sessionID == request.SessionId }
+		isLeader := func(p *participant) bool {
+			return !p.isTake && p.lock.isLeading.Load() && p.sessionID == request.SessionId
+		}
 		if !c.awaitTasks(cleanupTimeout, isLeader) {
 			return newError(ErrOperationTimeout, "", "the callback of a leader is still running")
 		}

@@ -15,6 +15,8 @@ type client struct {
 	id      int64
 	mu      sync.Mutex
 	session *grove.Session
+	// stopWork stops the worker call, and returns its result.
+	stopWork func() error
 }
 
 func open(ctx context.Context, r *request) (*grove.Client, error) {

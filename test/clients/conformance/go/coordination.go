@@ -10,7 +10,7 @@ import (
 	"grovekeeper.example/grove"
 )
 
-var errRejected = errors.New("the item was rejected")
+var errRejected = errors.New("rejected by the test")
 
 // coordinate has the operations of locks, elections, queues and barriers.
 func (c *client) coordinate(ctx context.Context, r *request) (object, error) {
@@ -36,11 +36,12 @@ func (c *client) coordinate(ctx context.Context, r *request) (object, error) {
 		}
 		return nil, c.Queue(r.Path).Put(ctx, r.Data, options...)
 	case "queueTake":
-		return enter(ctx, r, func(ctx context.Context, b *block) error {
-			return c.Queue(r.Path).Take(ctx, func(held context.Context, item grove.Item) error {
-				return b.stay(held, object{"data": encodeData(item.Data), "attempt": item.Attempt})
-			})
-		})
+		return c.take(ctx, r)
+	case "queueWork":
+		c.work(r)
+		return nil, nil
+	case "stopWork":
+		return nil, c.stopWork()
 	case "barrierCreate":
 		return nil, c.Barrier(r.Path).Create(ctx)
 	case "barrierRemove":
@@ -57,6 +58,9 @@ func (c *client) coordinate(ctx context.Context, r *request) (object, error) {
 type block struct {
 	id   int64
 	lock *grove.Lock
+	item grove.Item
+	// cancel ends the context of the call that runs the callback.
+	cancel context.CancelCauseFunc
 	// detach keeps the request's context from ending the block.
 	detach  func() bool
 	entered chan object
@@ -69,6 +73,7 @@ func enter(ctx context.Context, r *request, run func(context.Context, *block) er
 	running, cancel := context.WithCancelCause(context.Background())
 	ended := make(chan error, 1)
 	b := &block{id: r.ID, entered: make(chan object), leave: make(chan error, 1), result: sync.OnceValue(func() error { return <-ended })}
+	b.cancel = cancel
 	b.detach = context.AfterFunc(ctx, func() { cancel(ctx.Err()) })
 	go func() { ended <- run(running, b) }()
 	select {
@@ -111,8 +116,9 @@ func (b *block) end(err error) error {
 
 func (b *block) Close() error { return b.end(nil) }
 
-func (b *block) reject() error {
-	if err := b.end(errRejected); err != errRejected {
+// fail ends the block with an error, and returns nil if the call has passed that on.
+func (b *block) fail(cause error) error {
+	if err := b.end(cause); err != cause {
 		return err
 	}
 	return nil

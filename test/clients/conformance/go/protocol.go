@@ -15,7 +15,7 @@ type request struct {
 	ID, Client, Request, Watch, Cache                             int64
 	Outer, Inner                                                  *request
 	Handle, WaitMs                                                *int64
-	Op, Path, Prefix, Kind, Chroot, Naming                        string
+	Op, Path, Prefix, Kind, Chroot, Naming, Create                string
 	TimeoutMs, ConnectTimeoutMs, SessionTimeoutMs, RetryTimeoutMs int64
 	Endpoints                                                     []string
 	ClusterID, ClientName, User, Password, Token                  string
@@ -26,7 +26,8 @@ type request struct {
 	AllowReadOnly, Snapshots, AfterRelease                        bool
 	MinZxid, TTLMs, DelayMs, LingerMs, CountHard, BytesHard       int64
 	PageSize, Permits                                             int32
-	Waiters, Count                                                int
+	ProcessingTimeoutMs, StopTimeoutMs                            int64
+	Waiters, Count, MaxAttempts, Concurrency                      int
 	Priority                                                      *int
 	Version, Aversion                                             *int32
 	ExpectedMzxid                                                 *int64

@@ -57,8 +57,16 @@ func useHandle(handle any, r *request) (object, error) {
 	case "held":
 		return object{"held": handle.(*block).lock.Err() == nil, "token": handle.(*block).lock.Token()}, nil
 	case "reject":
-		return nil, handle.(*block).reject()
+		return nil, handle.(*block).fail(errRejected)
+	case "handBack":
+		return nil, handle.(*block).end(grove.ErrHandBack)
+	case "cancelTake":
+		handle.(*block).cancel(nil)
+		return nil, handle.(*block).fail(context.Canceled)
 	case "release", "stop":
+		if r.Create != "" {
+			handle.(*block).item.OnCompletion(grove.OpCreate(r.Create, nil))
+		}
 		return nil, handle.(io.Closer).Close()
 	}
 	return nil, errUnknownOp
