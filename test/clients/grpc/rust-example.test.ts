@@ -4,9 +4,11 @@
  * - `elected TOKEN` and `deposed TOKEN`, and `write ZXID` for each fenced write in between
  * - `config ZXID JSON` for each configuration that it publishes
  * - `completed ZXID DATA`, `released ZXID ITEM` or `expired TOKEN ITEM` for each item of its queue
+ * - `discarded ZXID after N attempts: ERROR` for each dead letter
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { adminCall } from '@grove/typescript/admin-call';
 import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
@@ -45,14 +47,31 @@ function configAfter(root: string, step: number): Record<string, string> {
     await cluster.close();
   });
 
-  test('releases a failed item, and completes it once the configuration allows', async () => {
-    await grove.client.put('/retry/config', '', { parents: true });
-    await grove.queue('/retry/jobs').put('Ada');
-    const program = startRustExample(cluster, '/retry');
+  const describeQueue = (path: string): Promise<unknown> =>
+    adminCall(cluster.endpoint(1), 'DescribeQueue', { path }, {}, { linearizable: true });
+
+  test('hands an item back while its configuration is incomplete, and completes it afterwards', async () => {
+    await grove.client.put('/paused/config/greeting', 'Hi', { parents: true });
+    const program = startRustExample(cluster, '/paused');
+    await until('the worker waits', WAIT_MS, async () => ((await grove.client.exists('/paused/jobs/line'))?.numChildren ?? 0) > 0);
+    await grove.client.delete('/paused/config/greeting');
+    await reports(program, 'config', 2);
+    await grove.queue('/paused/jobs').put('Ada');
     await reports(program, 'released');
-    await grove.client.put('/retry/config/greeting', 'Hello');
+    expect(await describeQueue('/paused/jobs')).toMatchObject({ ready: 1, active: 0, failedItems: [] });
+    await grove.client.put('/paused/config/greeting', 'Hello');
     await reports(program, 'completed');
-    expect(await storedResults(grove.client, '/retry')).toEqual(['Hello Ada']);
+    expect(await storedResults(grove.client, '/paused')).toEqual(['Hello Ada']);
+    program.kill();
+  });
+
+  test('fails an item until it is a dead letter, and then reports and deletes it', async () => {
+    await grove.client.put('/poison/config/greeting', 'Hello', { parents: true });
+    await grove.queue('/poison/jobs').put(Uint8Array.of(0xff));
+    const program = startRustExample(cluster, '/poison');
+    await reports(program, 'discarded');
+    expect(program.detailsOf('discarded')).toEqual(['after 3 attempts: the name is not UTF-8']);
+    expect(await describeQueue('/poison/jobs')).toMatchObject({ ready: 0, delayed: 0, active: 0, dead: 0 });
     program.kill();
   });
 

@@ -1,6 +1,4 @@
 //! A service with an election, a fenced write, a live configuration and a queue worker, as docs/guides/grpc.md describes.
-//!
-//! Usage: grove-example HOST:PORT[,HOST:PORT...] ROOT
 
 #[allow(dead_code, clippy::all)]
 mod grove {
@@ -21,6 +19,7 @@ type Config = BTreeMap<String, String>;
 
 /// The limit for each attempt of a call, and for the silence of a stream.
 const DEADLINE: Duration = Duration::from_millis(1500);
+const PROCESSING_TIMEOUT_MS: i32 = 30_000;
 const RESPONSE_BYTES_MAX: usize = 128 << 20;
 
 fn coordination(channel: Channel) -> CoordinationServiceClient<Channel> {
@@ -49,10 +48,6 @@ struct Connection {
 }
 
 impl Connection {
-    fn new(endpoints: Vec<Endpoint>) -> Self {
-        Self { channel: endpoints[0].connect_lazy(), endpoints, sent_at: Instant::now() }
-    }
-
     /// Repeats `attempt`, which must always send the same request, until it has a definite result.
     async fn call<T>(&mut self, attempt: impl AsyncFn(Channel) -> Result<Response<T>>) -> Result<T> {
         loop {
@@ -102,32 +97,34 @@ impl Lease {
     }
 }
 
-/// Waits for the lock, renews it or releases it.
-async fn hold(grove: &mut Connection, request: &mut HoldRequest) -> Result<(Option<Lease>, HoldResponse)> {
-    loop {
-        let response = grove.call(async |channel| recipes(channel).hold(request.clone()).await).await?;
-        request.token = response.token;
-        if response.state() != HoldState::Queued {
-            return Ok((Lease::new(grove.sent_at, response.valid_ms, response.next_call_ms), response));
+/// Calls Hold or TakeItem until the caller no longer waits. The same request then renews the lease.
+macro_rules! acquire {
+    ($grove:ident.$method:ident($request:ident)) => {
+        loop {
+            let response = $grove.call(async |channel| recipes(channel).$method($request.clone()).await).await?;
+            $request.token = response.token;
+            if response.state() != HoldState::Queued {
+                break (Lease::new($grove.sent_at, response.valid_ms, response.next_call_ms), response);
+            }
         }
-    }
+    };
 }
 
 /// Stands for election, leads while elected, and stands again after losing the leadership.
 async fn campaign(mut grove: Connection, root: &str) -> Result<()> {
     loop {
         let mut request = HoldRequest { path: format!("{root}/leader"), id: Uuid::new_v4().into(), election: true, ..Default::default() };
-        let (lease, response) = hold(&mut grove, &mut request).await?;
+        let (lease, response) = acquire!(grove.hold(request));
         if let Some(lease) = lease {
             println!("elected {}", response.token);
             tokio::select! {
                 result = lead(grove.clone(), root, response.session_id) => result?,
-                result = lease.keep(async || Ok(hold(&mut grove, &mut request).await?.0)) => result?,
+                result = lease.keep(async || Ok(acquire!(grove.hold(request)).0)) => result?,
             }
             println!("deposed {}", response.token);
         }
         request.release = true;
-        hold(&mut grove, &mut request).await?;
+        acquire!(grove.hold(request));
     }
 }
 
@@ -179,35 +176,29 @@ async fn follow_config(mut grove: Connection, root: &str, config: watch::Sender<
     }
 }
 
-/// Waits for an item, or renews the hold on it.
-async fn take(grove: &mut Connection, request: &mut TakeItemRequest) -> Result<(Option<Lease>, TakeItemResponse)> {
-    loop {
-        let response = grove.call(async |channel| recipes(channel).take_item(request.clone()).await).await?;
-        request.token = response.token;
-        if response.state() != HoldState::Queued {
-            return Ok((Lease::new(grove.sent_at, response.valid_ms, response.next_call_ms), response));
-        }
-    }
-}
-
-/// Works on the items of the queue ROOT/jobs, and stores exactly one result for each.
+/// Works on the items of the queue ROOT/jobs while the configuration has a greeting, and stores exactly one result for each.
 async fn work(mut grove: Connection, root: &str, mut config: watch::Receiver<Config>) -> Result<()> {
-    config.changed().await.expect("follow_config runs until the program exits");
     loop {
-        let mut request = TakeItemRequest { path: format!("{root}/jobs"), id: Uuid::new_v4().into(), ..Default::default() };
-        let (lease, job) = take(&mut grove, &mut request).await?;
-        let result = match lease {
-            Some(lease) => tokio::select! {
-                result = greet(root, &config, &job.data) => result,
-                ended = lease.keep(async || Ok(take(&mut grove, &mut request).await?.0)) => ended.map(|()| None)?,
-            },
+        let (path, id, key) = (format!("{root}/jobs"), Uuid::new_v4().into(), format!("{root}/config/greeting"));
+        config.wait_for(|config| config.contains_key(&key)).await.expect("follow_config runs until the program exits");
+        let mut request = TakeItemRequest { path, id, max_attempts: 3, processing_timeout_ms: PROCESSING_TIMEOUT_MS, ..Default::default() };
+        let (lease, job) = acquire!(grove.take_item(request));
+        let greeting = config.borrow().get(&key).cloned();
+        let result = match lease.zip(greeting) {
+            Some((lease, greeting)) => Some(tokio::select! {
+                result = within(Duration::from_millis(PROCESSING_TIMEOUT_MS as u64), greet(&greeting, &job.data)) => result,
+                ended = lease.keep(async || Ok(acquire!(grove.take_item(request)).0)) => ended.and(Err(Status::aborted("item lost"))),
+            }),
             None => None,
         };
         let TakeItemRequest { path, id, .. } = request;
-        let Some(data) = result else {
-            let request = ReleaseItemRequest { path, id, token: job.token, ..Default::default() };
+        let Some(Ok(data)) = result else {
+            // With the token, the attempt has failed. If the work has not begun, 0 hands the item back and counts no attempt.
+            let (token, error) = result.and_then(Result::err).map(|error| (job.token, error.message().into())).unwrap_or_default();
+            let request = ReleaseItemRequest { path, id, token, error, ..Default::default() };
             let response = grove.call(async |channel| recipes(channel).release_item(request.clone()).await).await?;
             println!("released {} {}", response.zxid, job.item);
+            discard_dead_letters(&mut grove, &request.path).await?;
             continue;
         };
         let create = CreateRequest { path: format!("{root}/results/"), data, sequential: true, parents: true, ..Default::default() };
@@ -221,11 +212,20 @@ async fn work(mut grove: Connection, root: &str, mut config: watch::Receiver<Con
     }
 }
 
-/// The work on one item. It fails while the configuration has no greeting.
-async fn greet(root: &str, config: &watch::Receiver<Config>, name: &[u8]) -> Option<Vec<u8>> {
+async fn greet(greeting: &str, name: &[u8]) -> Result<Vec<u8>> {
     sleep(Duration::from_millis(100)).await;
-    let greeting = config.borrow().get(&format!("{root}/config/greeting"))?.clone();
-    Some([greeting.as_bytes(), b" ", name].concat())
+    Ok(format!("{greeting} {}", str::from_utf8(name).map_err(|_| Status::invalid_argument("the name is not UTF-8"))?).into())
+}
+
+/// Logs and deletes the newest dead letters. With `retry: true`, they would return to the queue instead.
+async fn discard_dead_letters(grove: &mut Connection, path: &str) -> Result<()> {
+    let request = DescribeQueueRequest { path: path.into(), ..Default::default() };
+    for letter in grove.call(async |channel| recipes(channel).describe_queue(request.clone()).await).await?.dead_letters {
+        let request = RemoveDeadLetterRequest { path: path.into(), item: letter.item, retry: false, call: None };
+        let response = grove.call(async |channel| recipes(channel).remove_dead_letter(request.clone()).await).await?;
+        println!("discarded {} after {} attempts: {}", response.zxid, letter.attempts, letter.error);
+    }
+    Ok(())
 }
 
 #[tokio::main(flavor = "current_thread")]
@@ -234,7 +234,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         return Err("usage: grove-example HOST:PORT[,HOST:PORT...] ROOT".into());
     };
     let endpoints = addresses.split(',').map(|address| Endpoint::from_shared(format!("http://{address}")));
-    let grove = Connection::new(endpoints.collect::<Result<_, _>>()?);
+    let endpoints = endpoints.collect::<Result<Vec<_>, _>>()?;
+    let grove = Connection { channel: endpoints[0].connect_lazy(), endpoints, sent_at: Instant::now() };
     let (publisher, config) = watch::channel(Config::new());
     tokio::try_join!(campaign(grove.clone(), root), follow_config(grove.clone(), root, publisher), work(grove, root, config))?;
     Ok(())
