@@ -1,5 +1,5 @@
 /**
- * The operator logic of the CLI and the web console: evaluates diagnostics and history, reaches a member, and closes sessions. Performs no
+ * The operator logic of the CLI and the web console: evaluates diagnostics, history and queues, reaches a member, and closes sessions. Performs no
  * I/O itself.
  */
 export { isResponding } from './probed-replica';
@@ -17,3 +17,4 @@ export { expectsScheduledBackup } from './backup-findings';
 export { TYPICAL_RESPONSE_MS, foreignAddressReason, isSameCluster, reachMember } from './reach-member';
 export { awaitSessionsEnd, refuseSession } from './close-sessions';
 export type { SessionCloser } from './close-sessions';
+export { explainQueue, itemLists, type ItemList, type QueueDescription, type QueueItem } from './queue-report';

@@ -9,6 +9,7 @@ import { addGlobalOptions } from './commands/global-options';
 import { addHistoryCommands } from './commands/history/history-commands';
 import { addMemberCommands } from './commands/member/member-commands';
 import { addMigrateCommands } from './commands/migrate/migrate-commands';
+import { addQueueCommands } from './commands/queue/queue-commands';
 import { addQuotaCommands } from './commands/quota/quota-commands';
 import { addTlsCommands } from './commands/tls/tls-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode/znode-commands';
@@ -167,8 +168,9 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   program.commandsGroup('History and undo:');
   addHistoryCommands(program, toAction);
 
-  program.commandsGroup('Locks, elections and services:');
+  program.commandsGroup('Locks, elections, services and queues:');
   addLockCommands(program, toAction);
+  addQueueCommands(program, toAction);
 
   program.commandsGroup('Import, export and backup:');
   addCopyCommands(program, toAction, environment);

@@ -108,6 +108,13 @@ const lines: readonly (readonly [name: string, args: string, expected: string | 
   ['import', 'DIR/files / --force', 'imported 1 file'],
   ['get', '/zookeeper/file', 'imported'],
   ['export', '/a DIR/exported', 'exported 2 files'],
+  ['queue put', '/jobs inside --json', '"/jobs"'],
+  ['queue show', '/jobs --json', /"path": "\/jobs",\s*"ready": 1/],
+  ['queue show', '/missing', 'NONODE: /missing', 1],
+  ['holders', '/jobs', /^\/jobs is a queue/],
+  ['queue dead list', '/jobs', 'no dead letters'],
+  ['queue dead retry', '/jobs --all', 'retried 0'],
+  ['queue dead delete', '/jobs entry-100-0000000009@9', '/jobs has no dead letter', 1],
   ['complete', 'get /a/', /^\/a\/b\n\/a\/inside\n$/],
 ];
 

@@ -14,6 +14,7 @@ const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
   ['relative', ['put', 'create', 'set', 'rm', 'cp', 'mv', 'multi', 'import', 'export']],
   ['relative', ['log', 'diff', 'restore', 'lock', 'elect', 'register', 'holders', 'sessions']],
   ['relative', ['acl get', 'acl set', 'quota set', 'quota remove', 'quota list']],
+  ['relative', under('queue', ['show', 'put', 'dead list', 'dead retry', 'dead delete'])],
   ['relative', ['shell', 'cd', 'pwd', 'complete', 'delete', 'deleteall', 'getAcl', 'setAcl', 'getAllChildrenNumber', 'getEphemerals']],
   ['ignored', ['start', 'init', 'completion', 'version', 'whoami', 'status', 'check', 'leader', 'leader transfer', 'session close']],
   ['ignored', under('tls', ['init', 'host', 'client', 'renew', 'revoke', 'list', 'keep-secrets'])],

@@ -9,26 +9,32 @@ import { HolderClients } from '../../locks/holder-clients';
 import { duration, followQueue, readQueue, shownName, type QueueEntry } from '../../locks/lock-queue';
 import { colored } from '../../output/piece';
 import type { Table } from '../../output/table';
+import { listWorkers } from '../queue/queue';
 
-/** Prints a lock's holders and waiters. With `follow`, prints them again after every change until Ctrl-C. */
+/** Prints a lock's holders and waiters, or a queue's workers. With `follow`, prints them again after every change until Ctrl-C. */
 export async function holders(context: Context, path: string, options: { readonly follow?: boolean }): Promise<void> {
   checkPath(path);
   const { terminal, output } = context;
   const clients = new HolderClients(context, path);
+  const list = async (client: GroveClient, entries: readonly QueueEntry[]) => {
+    const queue = await withClients(entries, clients);
+    const workers = queue.length === 0 ? await listWorkers(client, path) : null;
+    return workers ?? { holders: queue.map(jsonHolder), text: [textOf(context, queue)] };
+  };
   if (options.follow !== true) {
-    const queue = await withClient(context, async (client) => withClients(await readQueue(client, path), clients));
-    terminal.out(output === 'json' ? json(queue.map(jsonHolder)) : textOf(context, queue));
+    const { holders, text } = await withClient(context, async (client) => list(client, await readQueue(client, path)));
+    terminal.out(...(output === 'json' ? [json(holders)] : text));
     return;
   }
   let printed = '';
   const follow = async (client: GroveClient, progress: { isEstablished: boolean }): Promise<void> => {
     for await (const entries of followQueue(client, path)) {
       progress.isEstablished = true;
-      const queue = await withClients(entries, clients);
-      const state = JSON.stringify(queue.map(jsonHolder));
+      const { holders, text } = await list(client, entries);
+      const state = JSON.stringify(holders);
       if (state === printed) continue;
       if (output === 'json') terminal.out(`${state}\n`);
-      else terminal.out(printed === '' ? '' : '\n', textOf(context, queue));
+      else terminal.out(printed === '' ? '' : '\n', ...text);
       printed = state;
       await terminal.drained();
     }

@@ -70,6 +70,9 @@ const holdersHelp = `
 Lists holders and waiters in queue order, including clients of the TypeScript recipes, RecipeService, Curator
 and kazoo. To evict a holder, pass its session to grove session close.
 
+For a work queue, lists up to 1000 active items with their workers, as grove queue show does. --follow then
+notices a change within a few seconds.
+
 Columns:
   SINCE        when the client joined the queue, by the cluster's clock
   TOKEN        the fencing token (GROVE_LOCK_TOKEN)
@@ -121,7 +124,7 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
     .action(toAction(elect));
   program
     .command('holders <path>')
-    .description('list the holders and waiters of a lock, semaphore or election')
+    .description('list the holders and waiters of a lock, semaphore or election, or the workers of a queue')
     .option('-f, --follow', 'print the list again after every change, until Ctrl-C')
     .addHelpText('after', holdersHelp)
     .action(toAction(holders));

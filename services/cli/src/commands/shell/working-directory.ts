@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { Command } from 'commander';
 import { usageError } from '../../errors/cli-error';
+import { fullName } from '../../errors/usage-hints';
 import type { Completer } from './completer';
 
 /** Names of the command arguments, as shown in the help, that are znode paths. */
@@ -37,7 +38,7 @@ export class WorkingDirectory {
   resolveArguments(command: Command): void {
     const { sequential, from } = command.opts<{ readonly sequential?: boolean; readonly from?: string }>();
     const values = command.processedArgs as (string | string[] | undefined)[];
-    if (DELETING.has(command.name())) for (const path of [values[0] ?? []].flat()) checkNamesZnode(path);
+    if (DELETING.has(fullName(command).slice('grove '.length))) for (const path of [values[0] ?? []].flat()) checkNamesZnode(path);
     for (const [index, argument] of command.registeredArguments.entries()) {
       // With --from, the first argument of `import` is a znode instead of a local directory.
       if (!ZNODE_ARGUMENTS.has(argument.name()) && from === undefined) continue;

@@ -94,7 +94,7 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
 }
 
 /** consul and curl read the data `@FILE` from the file. */
-function refuseFileReference(command: Command): void {
+export function refuseFileReference(command: Command): void {
   const file = /^@(.+)/.exec(command.args[1] ?? '')?.[1];
   if (file !== undefined && existsSync(file) && !rawArgumentsOf(command).includes('--'))
     command.error(`error: @${file} names a file; use --file ${file} to store its content, or put -- before the data to store this text`);

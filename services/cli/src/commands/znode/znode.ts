@@ -13,7 +13,7 @@ import { json, jsonData, statTable } from '../../output/format';
 const DATA_ONCE = `specify the data once: as an argument ('' for empty data), as "-" to read standard input, or with --file`;
 
 /** Reads the data from a file, from stdin (`-`) or from the argument. */
-async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
+export async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
   if (argument === undefined && file !== undefined) return readFile(file);
   if (argument === undefined || file !== undefined) throw usageError(DATA_ONCE);
   return argument === '-' ? context.terminal.readStdin() : Buffer.from(argument, 'utf8');
