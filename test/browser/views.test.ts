@@ -1,6 +1,7 @@
 import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
+import { takeItem } from '../cluster/take-item';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { describeInBrowser, startHeadlessShell } from './chromium';
@@ -343,6 +344,35 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await page.getByText('Only ephemeral znodes count as instances').waitFor();
       await page.getByRole('navigation', { name: 'Other services' }).getByRole('link', { name: '/elsewhere/db' }).click();
       await rows('db:5432').waitFor();
+    },
+    minutes,
+  );
+
+  test(
+    'shows a queue as a queue, with its workers and dead letters as text',
+    async () => {
+      await using worker = await connectRecipes({ endpoints: cluster.endpoints(), clientName: '<i>mailer</i>' });
+      for (const data of ['<b>poison</b>', 'hung', 'next']) await worker.queue('/team/mail').put(data);
+      await worker.register('/team/web', 'web:80');
+      const fail = await takeItem(worker.client, '/team/mail', { maxAttempts: 1 });
+      await fail('<img src=x>\u202e');
+      await takeItem(worker.client, '/team/mail');
+      await goTo('#/locks/team/mail');
+      await page.getByText('/team/mail is a queue.').waitFor();
+      await goTo('#/services/team');
+      await page.getByText('1 service, 1 instance').waitFor();
+      await page.getByRole('link', { name: '/team/mail', exact: true }).click();
+      await page.getByRole('heading', { name: '1 ready, 0 delayed, 1 active, 1 dead' }).waitFor();
+      await page.getByText('all workers are busy').waitFor();
+      await rows(/<i>mailer<\/i>.*hung/).waitFor();
+      await takeItem(worker.client, '/team/mail');
+      await page.getByRole('heading', { name: '0 ready, 0 delayed, 2 active, 1 dead' }).waitFor();
+      await page.setViewportSize({ width: 375, height: 667 });
+      expect(await cutOffText(page)).toEqual([]);
+      await rows('<b>poison</b><img src=x>\\u202e').getByRole('link').click();
+      await page.waitForURL(/#\/tree\/team\/mail\/dead\/entry-/);
+      await goTo('#/queue/team/web');
+      await page.getByRole('alert').getByText('NONODE').waitFor();
     },
     minutes,
   );

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { CallError } from './calls';
 import { ago, bytes, formatCount, localTimeText } from './human';
-import { hashOf } from './route';
+import { hashOf, type ViewName } from './route';
 import { PathText, UserText } from './user-text';
 
 /** Components shared by several views. */
@@ -76,10 +76,10 @@ export function ErrorNote({ error }: { readonly error: unknown }) {
   );
 }
 
-/** A link to a znode in the Tree view. */
-export function PathLink({ path }: { readonly path: string }) {
+/** A link to a znode in the Tree view, or in another `view`. */
+export function PathLink({ path, view = 'tree' }: { readonly path: string; readonly view?: ViewName }) {
   return (
-    <a class="path" href={hashOf('tree', path)}>
+    <a class="path" href={hashOf(view, path)}>
       <PathText path={path} />
     </a>
   );
@@ -100,14 +100,16 @@ export interface TableProps<Row> {
   readonly keyOf: (row: Row) => string | number;
   /** Text shown if there are no rows. */
   readonly empty: string;
+  /** If true, each row becomes a card on narrow screens. */
+  readonly hasCards?: boolean;
 }
 
-/** A table that scrolls horizontally on narrow screens. */
-export function Table<Row>({ label, columns, rows, keyOf, empty }: TableProps<Row>) {
+/** A table that scrolls horizontally on narrow screens, unless it has cards. */
+export function Table<Row>({ label, columns, rows, keyOf, empty, hasCards = false }: TableProps<Row>) {
   if (rows.length === 0) return <p class="faint">{empty}</p>;
   return (
     <div class="table-frame">
-      <table aria-label={label}>
+      <table aria-label={label} class={hasCards ? 'cards' : ''}>
         <thead>
           <tr>
             {columns.map(({ title, isNumber }) => (
@@ -121,7 +123,7 @@ export function Table<Row>({ label, columns, rows, keyOf, empty }: TableProps<Ro
           {rows.map((row) => (
             <tr key={keyOf(row)}>
               {columns.map(({ title, cell, isNumber }) => (
-                <td key={title} class={isNumber === true ? 'number' : ''}>
+                <td key={title} data-label={title} class={isNumber === true ? 'number' : ''}>
                   {cell(row)}
                 </td>
               ))}

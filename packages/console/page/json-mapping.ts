@@ -27,8 +27,8 @@ export function fromJson(value: unknown, name = ''): unknown {
   // A value that the .proto files do not list arrives as a number.
   if (name === 'kind' && (typeof value === 'number' || value === 'NODE_KIND_UNSPECIFIED')) return 'unknown';
   if (typeof value !== 'string') return value;
-  if (/(zxid|Ms|[sS]essionId)$/.test(name)) return Number(value);
-  if (name === 'data') return fromBase64(value);
+  if (/(zxid|Ms|[sS]essionId)$|^(ready|delayed|active|dead|waiting)$/.test(name)) return Number(value);
+  if (name === 'data' || name === 'dataPrefix') return fromBase64(value);
   if (name === 'nextPageToken') return value === '' ? undefined : fromBase64(value);
   if (!['code', 'kind', 'type', 'cause'].includes(name)) return value;
   // Removes the name of the enum: CHANGE_TYPE_ACL_CHANGED is `aclChanged`.

@@ -9,7 +9,8 @@ import { useKeys } from './keys';
 import { KeysHelp } from './keys-help';
 import { LocksView } from './locks/locks-view';
 import { OtherCluster, OutdatedNote } from './outdated-state';
-import { go, hashOf, route, views, type ViewName } from './route';
+import { QueueView } from './queue-view';
+import { go, hashOf, route, views } from './route';
 import { ServicesView } from './services/services-view';
 import { SessionsView } from './sessions/sessions-view';
 import { useStore } from './store';
@@ -19,7 +20,7 @@ import { TreeView } from './tree/tree-view';
 import { unsaved } from './tree/unsaved';
 import { UnsavedNote } from './tree/unsaved-note';
 
-const titles: Readonly<Record<ViewName, string>> = {
+const titles: Readonly<Record<(typeof views)[number], string>> = {
   tree: 'Tree',
   locks: 'Locks',
   sessions: 'Sessions',
@@ -41,7 +42,7 @@ function App() {
     ...Object.fromEntries(views.map((name, index) => [String(index + 1), () => go(name)])),
   });
   if (!admitted) return <Locked />;
-  const View = components[view];
+  const View = view === 'queue' ? QueueView : components[view];
   return (
     <>
       <header>

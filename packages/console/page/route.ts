@@ -1,7 +1,8 @@
 import { Store } from './store';
 
 export const views = ['cluster', 'tree', 'locks', 'sessions', 'services'] as const;
-export type ViewName = (typeof views)[number];
+/** The view of a queue has no tab, because other views link to it. */
+export type ViewName = (typeof views)[number] | 'queue';
 
 /** A parsed URL fragment. For `#/tree/app/a%20b`, `view` is `tree` and `subpath` is `/app/a b`. */
 export interface Route {
@@ -12,7 +13,7 @@ export interface Route {
 
 export function routeOf(hash: string): Route {
   const [, name = '', subpath = ''] = /^#\/([a-z]+)(\/.*)?$/s.exec(hash) ?? [];
-  const view = views.find((each) => each === name);
+  const view = [...views, 'queue' as const].find((each) => each === name);
   return view === undefined ? { view: 'cluster', subpath: '' } : { view, subpath: decoded(subpath) };
 }
 

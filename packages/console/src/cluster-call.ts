@@ -32,7 +32,7 @@ const writesWithId: readonly string[] = unaryKinds.filter(isWrite).map(rpcNameOf
 const reads = [
   ...unaryKinds.filter((kind) => !isWrite(kind)).map(rpcNameOf),
   ...relayedMethods,
-  ...['ListMembers', 'GetServerInfo', 'Watch', 'FollowHolders', 'GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff'],
+  ...['ListMembers', 'GetServerInfo', 'Watch', 'FollowHolders', 'DescribeQueue', 'GetHistoryInfo', 'ListChanges', 'ReadAt', 'Diff'],
 ];
 
 /** Finds the stub of a call, and adds the credentials to its request. A write also gets a request ID, unless it has one. */

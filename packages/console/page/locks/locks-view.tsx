@@ -4,6 +4,7 @@ import { readStored, writeStored } from '../browser-storage';
 import { ErrorNote } from '../components';
 import { countText } from '../count-text';
 import { formatCount } from '../human';
+import { QueueLink, useQueue } from '../queue-view';
 import { go, hashOf } from '../route';
 import { PathText } from '../user-text';
 import { LockQueue } from './lock-queue';
@@ -73,11 +74,13 @@ function LocksAt({ path }: { readonly path: string }): JSX.Element {
   const [limit, setLimit] = useState(LOCKS_PER_STEP);
   const { read, error } = useLocks(path, limit);
   const { locks = [], count = 0, isComplete = true } = read ?? {};
+  const isWorkQueue = useQueue(path).queue !== undefined;
   // A lock usually has no locks below it. Its page then shows only the queue, which reports its own errors.
   const hasList = path === '' || count > 0;
   return (
     <>
-      {path !== '' && <LockQueue path={path} isHiddenIfFree={hasList} />}
+      {isWorkQueue && <QueueLink path={path} />}
+      {path !== '' && <LockQueue path={path} isHiddenIfFree={hasList || isWorkQueue} />}
       {hasList && <ErrorNote error={error} />}
       {hasList && error !== null && read !== null && <p class="warning">Showing the last known state.</p>}
       {hasList && error === null && read === null && <p class="faint">Looking for locks…</p>}

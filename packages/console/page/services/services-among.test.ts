@@ -1,7 +1,7 @@
 import type { Json } from '@grove/wire';
 import { statWith } from '../tree/stat.testkit';
 import { registrationOf } from './registration';
-import { filterServices, servicesAmong } from './services-among';
+import { filterServices, separateQueues, servicesAmong } from './services-among';
 
 const curator =
   '{"name":"a","id":"1","address":"h","port":null,"sslPort":443,"payload":{"z":1},"registrationTimeUTC":1,"serviceType":"STATIC"}';
@@ -68,4 +68,15 @@ test('groups the instances by service, and ignores locks and other znodes', () =
 test('filters by service or by instance', () => {
   const counts = (search: string): number[] => filterServices(services, search).map(({ instances }) => instances.length);
   expect(['', 'WEB9', ' b:80', 'payload', 'none'].map(counts)).toEqual([[0, 3, 1], [3], [1], [1], []]);
+});
+
+test.each([
+  ['a waiting worker', ['/s/q/line', '/s/q/line/_c_1-worker'], ['/s/q']],
+  ['an item', ['/s/q/delayed', '/s/q/delayed/entry-100-5ms-0000000000'], ['/s/q']],
+  ['no items left', ['/s/q/entries', '/s/q/taken', '/s/q/attempts', '/s/q/dead'], ['/s/q']],
+  ['services with the names of its znodes', ['/s/line', '/s/line/instance-0000000001', '/s/dead', '/s/dead/a'], []],
+])('tells whether a subtree with %s is a queue', (_, paths, queues) => {
+  const other = node('/s/web', {});
+  const nodes = paths.map((path) => node(path, {}));
+  expect(separateQueues([other, ...nodes])).toEqual({ queues, others: queues.length === 0 ? [other, ...nodes] : [other] });
 });

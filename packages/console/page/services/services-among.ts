@@ -19,6 +19,21 @@ export interface Service {
 
 const byName = new Intl.Collator('en', { numeric: true });
 
+/** Matches a queue's own znodes, and captures the path of the queue. */
+const IN_QUEUE = /^(.+)\/(?:entries|delayed|taken|attempts|line|dead)(?:\/[^/]+)?$/s;
+/** Matches an item or a waiting worker. A name such as `line` proves nothing by itself, because a service can have it too. */
+const QUEUE_MEMBER = /\/(?:entry-\d{3}-[^/]+|_c_[^/]+-worker)$/;
+
+/** Returns the paths of the work queues that the znodes belong to, including drained queues, and the remaining znodes. */
+export function separateQueues(nodes: readonly Json.SubtreeNode[]): { queues: string[]; others: Json.SubtreeNode[] } {
+  const paths = new Set(nodes.map(({ path }) => path));
+  const queueOf = (path: string): string => IN_QUEUE.exec(path)?.[1] ?? '';
+  const isEvidence = (path: string): boolean =>
+    QUEUE_MEMBER.test(path) || (/\/(?:taken|line)$/.test(path) && paths.has(`${parentOf(path)}/entries`));
+  const queues = new Set([...paths].filter((path) => queueOf(path) !== '' && isEvidence(path)).map(queueOf));
+  return { queues: [...queues].sort(byName.compare), others: nodes.filter(({ path }) => !queues.has(queueOf(path))) };
+}
+
 /**
  * Finds the services in the subtree of `root`. A service is the parent of an instance. An instance is an ephemeral znode other than a lock
  * node, or a persistent znode in Curator's format. A child of the root that has neither data nor children is a service without instances.

@@ -4,6 +4,7 @@ import { readStored, writeStored } from '../browser-storage';
 import { ErrorNote } from '../components';
 import { countText } from '../count-text';
 import { formatCount } from '../human';
+import { QueueLink } from '../queue-view';
 import { go } from '../route';
 import { useShowMore } from '../show-more';
 import { PathText } from '../user-text';
@@ -64,7 +65,10 @@ function ServicesBelow({ root }: { readonly root: string }): JSX.Element {
       {read !== null && read.unreadable > 0 && (
         <p class="warning">{`You may not read ${countText(read.unreadable, 'znode')} in this subtree, so the list may be incomplete.`}</p>
       )}
-      {read?.services.length === 0 && <NoServices root={root} />}
+      {read?.queues.map((path) => (
+        <QueueLink key={path} path={path} />
+      ))}
+      {read?.services.length === 0 && read.queues.length === 0 && <NoServices root={root} />}
       {read !== null && read.services.length > 0 && services.length === 0 && (
         <p class="faint">No service or instance matches the filter.</p>
       )}

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { followChanges } from '../follow-changes';
 import { callInOrder, observeZxid } from '../tree/in-order';
-import { servicesAmong, type Service } from './services-among';
+import { separateQueues, servicesAmong, type Service } from './services-among';
 
 /** The view stops reading a subtree after this many znodes or base64 characters. */
 const ZNODES_MAX = 20_000;
@@ -17,6 +17,8 @@ const REFRESH_INTERVAL_MS = 30_000;
 
 export interface ServicesRead {
   readonly services: readonly Service[];
+  /** The paths of the work queues. Their workers are ephemeral znodes, but no instances. */
+  readonly queues: readonly string[];
   /** The number of znodes that were read, and how many of those the caller may not read. */
   readonly znodes: number;
   readonly unreadable: number;
@@ -85,5 +87,6 @@ async function readServices(root: string, signal: AbortSignal): Promise<Services
   } while (pageToken !== '' && nodes.size < ZNODES_MAX && characters < CHARACTERS_MAX);
   const all = [...nodes.values()];
   const unreadable = all.filter((node) => node.unreadable).length;
-  return { services: servicesAmong(root, all), znodes: all.length, unreadable, isComplete: pageToken === '' };
+  const { queues, others } = separateQueues(all);
+  return { services: servicesAmong(root, others), queues, znodes: all.length, unreadable, isComplete: pageToken === '' };
 }
