@@ -70,6 +70,11 @@ sealed class Claim permits ItemClaim, BarrierClaim {
         return request.getKind() != HoldKind.HOLD_KIND_INSTANCE;
     }
 
+    /** Returns true if the client's writes depend on this claim. Losing an item must not disturb the other handlers. */
+    boolean guardsWrites() {
+        return isLock() && !(this instanceof ItemClaim);
+    }
+
     /** Returns true for a lock, a permit or a leadership. */
     boolean isPlainLock() {
         return isLock() && getClass() == Claim.class;

@@ -4,13 +4,16 @@ import static grove.v1.CoordinationServiceGrpc.getCreateMethod;
 import static grove.v1.CoordinationServiceGrpc.getExistsMethod;
 
 import grove.v1.Coordination.ExistsRequest;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.*;
 import java.util.function.Consumer;
 
 /** The parts of a client, which its views and recipes share. */
 final class Core {
+    /** The part of {@link Lifecycle#CLOSE_WAIT} that the hand-backs may use, so that the session can still be closed. */
+    private static final Duration HAND_BACK_WAIT = Duration.ofSeconds(2);
+
     final Settings settings;
     final Chroot chroot;
     final Dialer dialer;
@@ -35,6 +38,9 @@ final class Core {
     final LockGuard guard = new LockGuard();
     /** The paths at which the first call of a {@link Contender} was queued recently. */
     final Map<String, Moment> contendedUntil = new ConcurrentHashMap<>();
+
+    /** The unreleased takes, including those that wait, because their grant may be on its way. */
+    final Set<ItemClaim> itemClaims = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isChrootChecked;
 
@@ -118,9 +124,20 @@ final class Core {
         });
     }
 
+    /** Hands the items back first, because the cluster counts the end of their session as a crash. */
+    private void closeSession() throws InterruptedException {
+        lifecycle.workers.invokeAll(itemClaims.stream()
+                .<Callable<Void>>map(claim -> () -> {
+                    claim.sendRelease(Deadline.forCleanup(HAND_BACK_WAIT));
+                    return null;
+                })
+                .toList());
+        session.close();
+    }
+
     private void finishClose() {
         lifecycle.finishClose(
-                List.of(session::close, () -> settleWrites(Deadline.forCleanup(Lifecycle.CLOSE_WAIT))), () -> {
+                List.of(this::closeSession, () -> settleWrites(Deadline.forCleanup(Lifecycle.CLOSE_WAIT))), () -> {
                     session.report(SessionState.CLOSED);
                     monitor.report(ConnectionState.CLOSED);
                     streams.close();

@@ -211,10 +211,10 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /**
      * Interrupts the tasks of elections, and waits for up to 3 s until they have ended. Then ends all calls, watches and
-     * threads, and releases the client's locks, registrations and ephemeral znodes. If a task other than the caller is still
-     * running, this method returns, and the release follows after that task has ended. A write that another thread is still
-     * waiting for fails in that thread, with {@code CLOSED} or {@code OUTCOMEUNKNOWN}. Any thread or callback may call this
-     * method, and a repeated call waits for the first.
+     * threads, hands back the client's queue items, and releases its locks, registrations and ephemeral znodes. If a task other
+     * than the caller is still running, this method returns, and the release follows after that task has ended. A write that
+     * another thread is still waiting for fails in that thread, with {@code CLOSED} or {@code OUTCOMEUNKNOWN}. Any thread or
+     * callback may call this method, and a repeated call waits for the first.
      */
     @Override
     public void close() {

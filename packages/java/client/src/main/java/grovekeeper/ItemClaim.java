@@ -5,25 +5,55 @@ import static grove.v1.RecipeServiceGrpc.*;
 import grove.v1.Recipe.*;
 import grovekeeper.GroveException.Code;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A claim on the next item of a queue. TakeItem is repeated like Hold, so the waiting and the renewal are those of a lock. */
 final class ItemClaim extends Claim {
+    /** The number of characters that the cluster keeps of an error. */
+    private static final int ERROR_MAX = 200;
+
     /** The response that granted the item. Renewals omit its data. */
     volatile TakeItemResponse item;
-    /** Is true once a handler has the item. Only then does a release count as a failed attempt. */
-    volatile boolean isStarted;
+    /** The end of the processing timeout, measured from the grant. */
+    volatile Moment overdueAt = Moment.now().plusMillis(Deadline.NEVER.toMillis());
 
-    /** Has the options of the backoff. */
+    /** Has the maximum of attempts and the processing timeout. */
+    private final TakeItemRequest limits;
+    /** Has the options of the backoff, and no token, so that it hands the item back. */
     private final ReleaseItemRequest backoff;
+    /** The release that reports how the attempt has ended. The first outcome wins; without one, the item is handed back. */
+    private final AtomicReference<ReleaseItemRequest> outcome = new AtomicReference<>();
 
-    ItemClaim(Core core, String path, ReleaseItemRequest backoff, Deadline deadline) throws InterruptedException {
+    ItemClaim(Core core, String path, TakeItemRequest limits, ReleaseItemRequest backoff, Deadline deadline)
+            throws InterruptedException {
         super(core, path, HoldRequest.getDefaultInstance(), deadline);
+        this.limits = limits;
         this.backoff = backoff;
+        core.itemClaims.add(this);
+        // A closed client sends no ordinary release, so the claim remains for Core to release.
+        released.thenRun(() -> {
+            if (!core.lifecycle.isClosed()) {
+                core.itemClaims.remove(this);
+            }
+        });
+    }
+
+    /** Makes the release count as a failed attempt, unless the client is closed. */
+    void fail(String error) {
+        if (!core.lifecycle.isClosed()) {
+            var failure = backoff.toBuilder().setError(error.substring(0, Math.min(error.length(), ERROR_MAX)));
+            outcome.compareAndSet(null, failure.setToken(item.getToken()).build());
+        }
+    }
+
+    void handBack() {
+        outcome.compareAndSet(null, backoff);
     }
 
     @Override
     Reply sendHold(Calls calls, int waitMs, Deadline deadline) throws InterruptedException {
-        var take = TakeItemRequest.newBuilder()
+        var take = limits.toBuilder()
                 .setPath(request.getPath())
                 .setId(request.getId())
                 .setToken(request.getToken())
@@ -34,11 +64,18 @@ final class ItemClaim extends Claim {
         }
         TakeItemResponse taken = answer.response();
         core.requests.observe(taken);
-        item = request.getToken() == 0 ? taken : item;
+        int timeoutMs = limits.getProcessingTimeoutMs();
+        if (request.getToken() == 0 && taken.getState() == HoldState.HOLD_STATE_HELD) {
+            item = taken;
+            overdueAt = timeoutMs == 0 ? overdueAt : Moment.now().plusMillis(timeoutMs);
+        }
+        // The cluster caps valid_ms at the processing deadline, but a renewal extends all locks of the client.
+        // The session's validity therefore applies, and overdueAt enforces the deadline.
+        long sessionMs = core.session.validUntil.remaining().toMillis();
         var held = HoldResponse.newBuilder()
                 .setState(taken.getState())
                 .setToken(taken.getToken())
-                .setValidMs(taken.getValidMs())
+                .setValidMs(Math.max(taken.getValidMs(), timeoutMs == 0 ? 0 : (int) sessionMs))
                 .setNextCallMs(taken.getNextCallMs())
                 .setReason(taken.getReason())
                 .setZnode(taken.getZnode())
@@ -48,10 +85,9 @@ final class ItemClaim extends Claim {
 
     @Override
     void sendRelease(Deadline deadline) throws InterruptedException {
-        var release = backoff.toBuilder()
+        var release = Objects.requireNonNullElse(outcome.get(), backoff).toBuilder()
                 .setPath(request.getPath())
-                .setId(request.getId())
-                .setToken(isStarted ? item.getToken() : 0);
+                .setId(request.getId());
         var answer = send(core.queueing, getReleaseItemMethod(), release.build(), deadline);
         if (answer != null) {
             core.requests.observe(answer.response());

@@ -67,6 +67,8 @@ public final class Lock implements AutoCloseable {
     public boolean isHeld() {
         if (claim.core.lifecycle.isClosed()) {
             lose("the client was closed");
+        } else if (claim instanceof ItemClaim item && item.overdueAt.hasPassed()) {
+            lose("the processing timeout has passed");
         } else if (!claim.hasSession()) {
             lose(Claim.SESSION_ENDED);
         } else if (claim.core.renewer.hasExpired()) {
@@ -124,8 +126,12 @@ public final class Lock implements AutoCloseable {
     }
 
     void lose(String reason) {
+        // The outcome comes first, because the handler's thread releases the claim as soon as it sees the loss.
+        if (end.get() == null && claim instanceof ItemClaim item) {
+            item.fail(reason);
+        }
         if (end.get() == null && end.compareAndSet(null, claim.core.stalls.explain(reason))) {
-            if (!claim.isLock()) {
+            if (!claim.guardsWrites()) {
                 claim.core.guard.held.remove(this);
             }
             onLost();

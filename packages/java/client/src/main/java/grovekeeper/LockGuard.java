@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * session, which covers an expiry, and a release waits for the write. No write begins while a lost lock is unreleased.
  */
 final class LockGuard {
-    /** The locks that the application has not released, including lost ones, and the current registrations. */
+    /** The locks that the application has not released, including lost ones, and the current registrations and items. */
     final Set<Lock> held = ConcurrentHashMap.newKeySet();
 
     /** Counts the locks that were added to {@code held}, so that a cache need not search it for each read. */
@@ -33,7 +33,7 @@ final class LockGuard {
         private Write() {
             // In this order, a concurrent release either waits for the write, or has ended its lock before the write.
             running.add(this);
-            locks = held.stream().filter(lock -> lock.claim.isLock()).toList();
+            locks = held.stream().filter(lock -> lock.claim.guardsWrites()).toList();
             lockSessionId = locks.stream()
                     .mapToLong(lock -> lock.claim.sessionId())
                     .min()

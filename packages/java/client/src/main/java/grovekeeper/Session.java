@@ -22,7 +22,7 @@ final class Session {
 
     private SessionState state;
     /** Null until the first session has opened. */
-    private volatile Moment validUntil;
+    volatile Moment validUntil;
 
     interface Call<R> {
         R send(CallOptions session) throws InterruptedException;

@@ -6,9 +6,11 @@ import static grove.v1.RecipeServiceGrpc.getReleaseItemMethod;
 import grove.v1.Coordination.CallOptions;
 import grove.v1.Recipe.PutItemRequest;
 import grove.v1.Recipe.ReleaseItemRequest;
+import grove.v1.Recipe.TakeItemRequest;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * A priority queue with at-least-once delivery. Items are taken by priority, then oldest first. If a worker fails or crashes,
@@ -18,22 +20,29 @@ public final class WorkQueue {
     /** The priority of an item that is put without one. */
     public static final int DEFAULT_PRIORITY = 100;
 
+    final Core core;
     private final Znodes znodes;
-    private final Core core;
     private final String path;
+    private final TakeItemRequest limits;
     private final ReleaseItemRequest backoff;
 
-    /** Processes an item. If it throws, the item is delivered again after a backoff. */
+    /**
+     * Processes an item. If it returns, the item is completed. If it throws, the attempt has failed, and the item is delivered
+     * again after a backoff. {@link Item#handBack} ends the attempt without counting it.
+     */
     @FunctionalInterface
     public interface Handler<E extends Exception> {
-        /** Runs on the thread that called {@code take}. */
+        /** Runs on the thread that called {@code take}, or on a virtual thread of {@code work}. */
         void handle(Item item) throws E, InterruptedException;
     }
 
-    /** An item that a worker holds, like a {@link Lock}, until its handler ends. */
+    /**
+     * An item that a worker holds until its handler ends. Unlike a {@link Lock}, it does not guard the client's writes, so pass
+     * the writes that depend on it to {@link #onCompletion}.
+     */
     public static final class Item {
-        private final Lock lock;
-        private final ItemClaim claim;
+        final Lock lock;
+        final ItemClaim claim;
         private final List<Op> ops = new ArrayList<>();
 
         private Item(Lock lock) {
@@ -46,7 +55,7 @@ public final class WorkQueue {
             return claim.item.getData().toByteArray();
         }
 
-        /** Returns the number of this attempt, from 1. It includes attempts whose worker crashed. */
+        /** Returns the number of this attempt, from 1. It includes attempts whose worker crashed, but no hand-backs. */
         public int attempt() {
             return claim.item.getAttempt();
         }
@@ -61,7 +70,7 @@ public final class WorkQueue {
             return lock.isHeld();
         }
 
-        /** Returns a stage that completes with the cause if the worker loses the item. */
+        /** Returns a stage that completes with the cause if the worker loses the item, as at the processing timeout. */
         public CompletionStage<GroveException> whenLost() {
             return lock.whenLost();
         }
@@ -70,18 +79,31 @@ public final class WorkQueue {
         public void onCompletion(Op... operations) {
             synchronized (ops) {
                 if (!lock.isHeld() && !lock.isLost()) {
-                    throw new IllegalStateException("the handler has ended; call onCompletion before it returns");
+                    throw new IllegalStateException(
+                            "the attempt has ended; call onCompletion before the handler returns");
                 }
                 ops.addAll(List.of(operations));
+            }
+        }
+
+        /**
+         * Returns the item to the queue at once, without counting the attempt. The end of the handler then neither completes
+         * nor fails the item. Does nothing if the worker no longer holds the item.
+         */
+        public void handBack() {
+            if (lock.stopHolding()) {
+                claim.handBack();
+                claim.release();
             }
         }
     }
 
     WorkQueue(Znodes znodes, String path) {
-        this(znodes, path, ReleaseItemRequest.getDefaultInstance());
+        this(znodes, path, TakeItemRequest.getDefaultInstance(), ReleaseItemRequest.getDefaultInstance());
     }
 
-    private WorkQueue(Znodes znodes, String path, ReleaseItemRequest backoff) {
+    private WorkQueue(Znodes znodes, String path, TakeItemRequest limits, ReleaseItemRequest backoff) {
+        this.limits = limits;
         this.backoff = backoff;
         this.znodes = znodes;
         this.path = Objects.requireNonNull(path, "path");
@@ -101,7 +123,29 @@ public final class WorkQueue {
         var delays = ReleaseItemRequest.newBuilder()
                 .setRetryDelayMs(initial.toMillis())
                 .setMaxRetryDelayMs(max.toMillis());
-        return new WorkQueue(znodes, path, delays.build());
+        return new WorkQueue(znodes, path, limits, delays.build());
+    }
+
+    /**
+     * Returns a view whose items become dead letters after {@code attempts} failed attempts, including crashes and timeouts.
+     * The default is 0, for unlimited retries. The cluster refuses a take with a negative number.
+     */
+    public WorkQueue withMaxAttempts(int attempts) {
+        var changed = limits.toBuilder().setMaxAttempts(attempts);
+        return new WorkQueue(znodes, path, changed.build(), backoff);
+    }
+
+    /**
+     * Returns a view that limits each attempt to {@code timeout}. After that time, the worker loses the item, and the attempt
+     * fails, even if the handler is still running. The default is zero, for no limit.
+     */
+    public WorkQueue withProcessingTimeout(Duration timeout) {
+        if (timeout.isNegative() || timeout.compareTo(Duration.ofDays(24)) > 0) {
+            throw new IllegalArgumentException("the processing timeout must be from 0 to 24 days, but is " + timeout);
+        }
+        int ms = (int) timeout.plusNanos(999_999).toMillis();
+        var changed = limits.toBuilder().setProcessingTimeoutMs(ms);
+        return new WorkQueue(znodes, path, changed.build(), backoff);
     }
 
     /** Adds an item. */
@@ -138,9 +182,10 @@ public final class WorkQueue {
     }
 
     /**
-     * Waits for an item, also through outages, calls {@code handler}, and removes the item after that has returned.
+     * Waits for an item, also through outages, calls {@code handler}, and removes the item after that has returned. If the
+     * handler throws because the thread was interrupted, or if the client is closed, the item is handed back.
      *
-     * @throws GroveException.LockLost if the worker lost the item before it was removed
+     * @throws GroveException.LockLost if the worker lost the item before it was removed. A loss does not interrupt the handler.
      */
     public <E extends Exception> void take(Handler<E> handler) throws E, InterruptedException {
         tryTake(Deadline.NEVER, handler);
@@ -149,26 +194,85 @@ public final class WorkQueue {
     /** Like {@link #take}, but returns false if no item is available within {@code wait}, which may be zero. */
     public <E extends Exception> boolean tryTake(Duration wait, Handler<E> handler) throws E, InterruptedException {
         Objects.requireNonNull(handler, "handler");
-        Optional<Lock> held =
-                new Contender(core, path, deadline -> new ItemClaim(core, path, backoff, deadline)).acquire(wait);
-        if (held.isEmpty()) {
-            return false;
+        Optional<Item> item = acquire(wait);
+        if (item.isPresent()) {
+            process(item.get(), handler, true);
         }
-        var item = new Item(held.get());
+        return item.isPresent();
+    }
+
+    /** Calls {@link #work(int, Handler)} with a concurrency of 1. */
+    public void work(Handler<?> handler) {
+        work(1, handler);
+    }
+
+    /** Calls {@link #work(int, Duration, Consumer, Handler)} with a stop timeout of 10 s, and logs each error. */
+    public void work(int concurrency, Handler<?> handler) {
+        Consumer<Throwable> log = e -> Lifecycle.LOG.warn("Error in the worker for {}: {}", path, e.toString());
+        work(concurrency, Duration.ofSeconds(10), log, handler);
+    }
+
+    /**
+     * Processes items until the calling thread is interrupted or the client is closed, and then returns normally, keeping the
+     * interrupt status. If an item is lost, its handler is interrupted, and the next item is taken without waiting for it.
+     *
+     * @param concurrency the maximum number of items that are held at a time. Each handler runs on a virtual thread.
+     * @param stopTimeout how long running handlers may continue after the interrupt. They are then interrupted, and their
+     *     items are handed back. Closing the client does that at once.
+     * @param onError receives the errors of handlers, completions and takes, and the losses of items, from several threads.
+     *     After a failed take, the next one waits for 1 s, doubling up to 30 s.
+     * @throws GroveException with the code {@code BADARGUMENTS} if the path or an option of this view is invalid
+     */
+    public void work(int concurrency, Duration stopTimeout, Consumer<Throwable> onError, Handler<?> handler) {
+        if (concurrency < 1 || stopTimeout.isNegative()) {
+            throw new IllegalArgumentException("concurrency must be positive, and stopTimeout must not be negative");
+        }
+        new QueueWorker(this, stopTimeout, Objects.requireNonNull(onError), Objects.requireNonNull(handler))
+                .run(concurrency);
+    }
+
+    Optional<Item> acquire(Duration wait) throws InterruptedException {
+        return new Contender(core, path, deadline -> new ItemClaim(core, path, limits, backoff, deadline))
+                .acquire(wait)
+                .map(Item::new);
+    }
+
+    /** Runs the handler, and ends the attempt. Only on the caller's thread does an interrupt mean that the call was cancelled. */
+    <E extends Exception> void process(Item item, Handler<E> handler, boolean isCallersThread)
+            throws E, InterruptedException {
+        var timer = core.lifecycle.onEventLoop(item.claim.overdueAt.remaining().toNanos(), item.lock::isHeld);
         try {
-            item.claim.isStarted = true;
             handler.handle(item);
             // The completion deletes the claim's znode, which a renewal would report as a loss.
+            boolean wasHeld;
             synchronized (item.ops) {
-                if (!item.lock.stopHolding()) {
-                    throw item.lock.lossError();
-                }
+                wasHeld = item.lock.stopHolding();
             }
-            item.claim.complete(item.ops, znodes.deadline());
-            return true;
+            if (wasHeld) {
+                item.claim.complete(item.ops, znodes.deadline());
+            }
+        } catch (Throwable e) {
+            if (isCallersThread && isInterruption(e)) {
+                throw e;
+            }
+            item.claim.fail(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            if (item.lock.isLost()) {
+                throw (GroveException) item.lock.lossError().initCause(e);
+            }
+            throw e;
         } finally {
+            timer.cancel(false);
             item.lock.stopHolding();
             item.claim.release();
         }
+        if (item.lock.isLost()) {
+            throw item.lock.lossError();
+        }
+    }
+
+    private static boolean isInterruption(Throwable e) {
+        return Thread.currentThread().isInterrupted()
+                || e instanceof InterruptedException
+                || e.getCause() instanceof InterruptedException;
     }
 }

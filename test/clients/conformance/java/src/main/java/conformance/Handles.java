@@ -45,9 +45,15 @@ final class Handles {
     }
 
     static Object takeItem(GroveClient client, Request request) throws Exception {
-        var item = new HeldItem();
+        var item = new HeldItem(queue(client, request), request);
         OPEN.put(request.id(), item);
-        return item.take(client.queue(request.path()), request);
+        return item.take();
+    }
+
+    static WorkQueue queue(GroveClient client, Request request) {
+        return client.queue(request.path())
+                .withMaxAttempts(request.has("maxAttempts") ? request.number("maxAttempts") : 0)
+                .withProcessingTimeout(request.duration("processingTimeoutMs").orElse(Duration.ZERO));
     }
 
     /** The protocol reports a lock that is still busy as an error. */
@@ -56,14 +62,14 @@ final class Handles {
 
     static Object ask(Request request) throws Exception {
         AutoCloseable handle = OPEN.get(request.number("handle"));
+        if (handle instanceof HeldItem item) {
+            item.end(request);
+            return object();
+        }
         return switch (request.text("op")) {
             case "held" -> object("held", ((Lock) handle).isHeld(), "token", ((Lock) handle).token());
             case "update" -> {
                 ((Registration) handle).update(request.data());
-                yield object();
-            }
-            case "reject" -> {
-                ((HeldItem) handle).end(false);
                 yield object();
             }
             case "cached" -> object("nodes", nodesOf((Cache) handle));

@@ -16,11 +16,15 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /** The conformance driver of the Java client. ../README.md specifies its protocol. */
 public final class Main {
+    /** The clients whose close has begun. */
+    static final Set<Integer> CLOSED = ConcurrentHashMap.newKeySet();
+
     private static final Map<Integer, GroveClient> CLIENTS = new ConcurrentHashMap<>();
     private static final Map<Integer, Thread> RUNNING = new ConcurrentHashMap<>();
 
@@ -64,7 +68,10 @@ public final class Main {
                 CLIENTS.put(request.id(), connected);
                 return object("clusterId", connected.clusterId().orElse(null));
             }
-            case "close" -> client.close();
+            case "close" -> {
+                CLOSED.add(request.number("client"));
+                client.close();
+            }
             case "cancel" -> RUNNING.get(request.number("request")).interrupt();
             case "watch", "cache", "discover", "lock", "lead", "observeLeader", "register", "doubleBarrier" -> {
                 return Handles.open(client, request);
@@ -75,6 +82,8 @@ public final class Main {
                                 request.data(),
                                 request.has("priority") ? request.number("priority") : WorkQueue.DEFAULT_PRIORITY,
                                 request.duration("delayMs").orElse(Duration.ZERO));
+            case "queueWork" -> Work.start(Handles.queue(client, request), request);
+            case "stopWork" -> Work.stop(request);
             case "counterAdd" -> client.counter(request.path()).add(1);
             case "barrierCreate" -> client.barrier(request.path()).create();
             case "barrierRemove" -> client.barrier(request.path()).remove();
