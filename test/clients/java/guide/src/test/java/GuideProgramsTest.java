@@ -37,11 +37,19 @@ class GuideProgramsTest {
     }
 
     @Test
-    void theMailerCompletesItsItem() throws Exception {
-        Mailer.main(replica.endpoints().toArray(String[]::new));
-        try (var grove = GroveClient.connect(replica.endpoints().get(0))) {
+    void theMailerCompletesItsItemAndStops() throws Exception {
+        try (var grove = GroveClient.connect(replica.endpoints().get(0)); var changes = grove.watch("/", true, "")) {
+            var mailer = new FutureTask<Void>(() -> {
+                Mailer.main(replica.endpoints().toArray(String[]::new));
+                return null;
+            });
+            Thread main = Thread.ofPlatform().start(mailer);
+            while (!changes.take().path().startsWith("/sent-")) {
+                // The other changes are those of the queue's znodes.
+            }
+            Mailer.stop(main);
+            mailer.get();
             assertEquals(0, grove.queue("/queues/mail").size());
-            assertEquals(1, grove.children("/queues/mail").stream().filter(name -> name.startsWith("sent-")).count());
         }
     }
 

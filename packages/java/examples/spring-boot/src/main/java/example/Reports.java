@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import grovekeeper.*;
 import grovekeeper.spring.*;
+import jakarta.annotation.PreDestroy;
 import java.time.*;
 import java.util.function.Supplier;
 import org.springframework.boot.SpringApplication;
@@ -20,12 +21,14 @@ public class Reports {
     private final Leadership leadership;
     private final Supplier<Settings> settings;
     private final WorkQueue orders;
+    private final Thread worker;
 
     Reports(GroveClient grove, Leadership leadership, GroveConfig config) throws InterruptedException {
         this.leadership = leadership;
         settings = config.bind("report", Settings.class); // follows /config/reports/report/title
         orders = grove.queue("/queues/reports");
         grove.put("/reports", new byte[0]);
+        worker = Thread.startVirtualThread(() -> orders.work(this::write));
     }
 
     @Scheduled(fixedDelayString = "${report.interval:5s}")
@@ -37,12 +40,15 @@ public class Reports {
         });
     }
 
-    @Scheduled(fixedDelay = 1)
-    void write() throws InterruptedException {
-        orders.tryTake(Duration.ofSeconds(1), item -> {
-            System.out.println("writing " + new String(item.data(), UTF_8)); // repeated after a crash
-            item.onCompletion(Op.create("/reports/report-", item.data(), CreateOption.SEQUENTIAL)); // exactly once
-        });
+    private void write(WorkQueue.Item item) {
+        System.out.println("writing " + new String(item.data(), UTF_8)); // repeated after a crash
+        item.onCompletion(Op.create("/reports/report-", item.data(), CreateOption.SEQUENTIAL)); // exactly once
+    }
+
+    @PreDestroy
+    void stop() throws InterruptedException {
+        worker.interrupt(); // running handlers get 10 s to finish
+        worker.join();
     }
 
     public static void main(String[] args) {
