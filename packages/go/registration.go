@@ -10,7 +10,7 @@ import (
 
 // Registration keeps a service instance registered. If the instance's znode expires or is deleted, the client registers
 // the instance again, and if its data is overwritten, the client restores it. Err returns an error while that fails, for
-// example because of a full quota.
+// example because a permission is missing.
 type Registration struct {
 	*view
 	znode    string

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -334,7 +335,9 @@ func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
 	ctx, client, root := setUp(t)
 	discovery := must(client.Discover(ctx, root))
 	registration := must(client.Register(ctx, root, []byte("old")))
-	expect(t, registration.Update(ctx, []byte("new")), nil)
+	// A full quota refuses a registration only if it has more than 1 KiB of data.
+	latest := strings.Repeat("new", 1000)
+	expect(t, registration.Update(ctx, []byte(latest)), nil)
 	first := registration.Node()
 	must(client.Create(ctx, root+"/static/nested", nil, grove.Parents()))
 	expect(t, client.SetQuota(ctx, root, grove.Quota{CountHard: 3}), nil)
@@ -343,7 +346,7 @@ func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
 	expect(t, client.RemoveQuota(ctx, root), nil)
 	expect(t, discovery.Wait(ctx, func() bool {
 		instances := discovery.Instances()
-		return len(instances) == 2 && instances[0].Path != first && string(instances[1].Data) == "new"
+		return len(instances) == 2 && instances[0].Path != first && string(instances[1].Data) == latest
 	}), nil)
 	registration.Close()
 	expect(t, discovery.Wait(ctx, func() bool { return len(discovery.Instances()) == 1 }), nil)
