@@ -162,6 +162,8 @@ export interface UnaryCall {
   readonly isOwn?: boolean;
   /** True for a write that draining a queue needs, which no quota or resource pressure refuses. It must never be set from a request. */
   readonly isForTake?: boolean;
+  /** True for a write that is admitted like that of a lock node when data is refused. It must never be set from a request. */
+  readonly isCoordination?: boolean;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];

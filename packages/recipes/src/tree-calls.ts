@@ -13,6 +13,7 @@ export interface CallDetails {
   readonly isOwn?: boolean;
   readonly lockSessionId?: number;
   readonly isForTake?: boolean;
+  readonly isCoordination?: boolean;
   /** Sent in place of the operation's own encoding. */
   readonly operation?: Uint8Array;
   /** Receives the encoded response, which has the results of a failed multi. */

@@ -10,7 +10,7 @@ import {
 } from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
-import { CoordinationReserve } from './coordination-reserve';
+import { CoordinationReserve, type Exemption } from './coordination-reserve';
 import { grows } from './growth';
 
 /** Why a request was rejected before it was logged or executed. The message states the cause, and then the remedy. */
@@ -45,6 +45,7 @@ export const REQUEST_MEMORY_FULL = 'the requests that are queued on this replica
 /** The message for a unary call that finds too many others waiting. */
 export const TOO_MANY_CALLS = 'too many calls are waiting on this replica (--outstanding-max-requests); send fewer calls at a time';
 
+const NO_EXEMPTION: Exemption = {};
 const readReader = new OperationReader();
 const OPERATION_NAMES = byOperationField(({ type }): string => type, '');
 
@@ -93,7 +94,7 @@ export class Admission {
     end: number,
     outstanding: number,
     waits = false,
-    isForTake = false,
+    exemption = NO_EXEMPTION,
   ): Refusal | null {
     const { options, pressure, tree } = this.context;
     const level = OPERATION_LEVELS[field] ?? 0;
@@ -102,7 +103,7 @@ export class Admission {
     if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
     const { write } = this;
     write.decode(buffer, start, end, options.maxMultiParts);
-    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer, write, tree) && !this.reserve.admits(buffer, write, isForTake))
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer, write, tree) && !this.reserve.admits(buffer, write, exemption))
       return { code: waits ? SYSTEMERROR : ErrorCode.THROTTLEDOP, message: pressure.reason };
     if (end - start > options.maxFrameBytes)
       return tooLarge(
@@ -110,7 +111,7 @@ export class Admission {
       );
     if (write.hasCallOptions) return CALL_OPTIONS;
     if (write.operation.partsCount > options.maxMultiParts) return this.tooManyParts();
-    this.mayExceedQuota = isForTake || this.reserve.mayExceedQuota(buffer, write);
+    this.mayExceedQuota = this.reserve.mayExceedQuota(buffer, write, exemption);
     let refusal = this.contentRefusal(buffer, write.operation);
     for (const part of write.eachPart()) refusal ??= this.contentRefusal(buffer, part);
     return refusal;

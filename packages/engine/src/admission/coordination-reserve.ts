@@ -1,4 +1,5 @@
 import { NodeKindNumber, OperationField, decodeUtf8, type OperationReader, type OperationView } from '@grove/wire';
+import type { UnaryCall } from '../api';
 import type { Context } from '../context';
 
 /** The most data that a coordination znode can have. */
@@ -10,6 +11,8 @@ const RESERVE_SHARE = 1 / 64;
 const RESERVE_BYTES_MIN = 4 * 1024 * 1024;
 /** Growth is counted after this many admitted writes. By then, the data that was in flight when the pressure began has been applied. */
 const UNCOUNTED_WRITES = 1_000;
+
+export type Exemption = Pick<UnaryCall, 'isForTake' | 'isCoordination'>;
 
 /**
  * Admits the small znodes by which live clients coordinate, such as lock nodes and registrations, when a quota or resource pressure refuses
@@ -31,22 +34,23 @@ export class CoordinationReserve {
   }
 
   /** Returns true if a write that adds data is admitted despite resource pressure. */
-  admits(buffer: Uint8Array, write: OperationReader, isForTake: boolean): boolean {
+  admits(buffer: Uint8Array, write: OperationReader, { isForTake = false, isCoordination = false }: Exemption): boolean {
     const { memory, pressure } = this.context;
-    if (!isForTake && !this.isCoordination(buffer, write)) return false;
+    if (!isForTake && !isCoordination && !this.isCoordination(buffer, write)) return false;
     if (pressure.changedMs !== this.pressureSinceMs) [this.pressureSinceMs, this.writes] = [pressure.changedMs, 0];
     if (++this.writes <= UNCOUNTED_WRITES) this.baseBytes = memory.znodeBytes;
     return isForTake || this.usedShare < 1;
   }
 
   /** Returns true if a write is admitted even if it exceeds a hard quota. */
-  mayExceedQuota(buffer: Uint8Array, write: OperationReader): boolean {
+  mayExceedQuota(buffer: Uint8Array, write: OperationReader, { isForTake = false, isCoordination = false }: Exemption): boolean {
     const { tree } = this.context;
+    if (isForTake || !tree.hasQuotas) return isForTake;
     const hasRoom = ({ field, pathStart, pathEnd }: OperationView): boolean => {
       const quota = field === OperationField.create ? tree.quotaCountAt(buffer, pathStart, pathEnd) : null;
       return quota === null || quota.count < 2 * quota.limit + QUOTA_EXTRA_ZNODES;
     };
-    return tree.hasQuotas && this.isCoordination(buffer, write) && partsOf(write).every(hasRoom);
+    return (isCoordination || this.isCoordination(buffer, write)) && partsOf(write).every(hasRoom);
   }
 
   /** Returns true if the write adds nothing but small ephemeral znodes and the empty parents of recipes. */

@@ -232,7 +232,7 @@ export class UnaryCalls {
     const { context } = this;
     const { lockSessionId = 0 } = call;
     const refusal =
-      context.admission.refusal(field, call.operation, 0, call.operation.length, 0, false, call.isForTake) ??
+      context.admission.refusal(field, call.operation, 0, call.operation.length, 0, false, call) ??
       context.budget.charge(field, call.operation, 0, call.operation.length, call.sessionId, identities);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { QueueTestCluster, creation, path } from './work-queue.testkit';
+import { QueueTestCluster, creation, encodePart, path } from './work-queue.testkit';
 
 const MIB = 1024 * 1024;
 const noLimits = { countSoft: -1, countHard: -1, bytesSoft: -1, bytesHard: -1 };
@@ -46,7 +46,14 @@ test.each([
   expect(world.do({ ...creation('/kazoo-lock'), kind: 'ephemeral' }, '', openSession(world))?.code).toBe(ErrorCode.OK);
   const texts = [1, 2, 3, 1].map((replica) => {
     const item = world.take(replica, { maxAttempts: 2 });
-    world.call(replica, item.text === 'bad' ? 'ReleaseItem' : 'CompleteItem', item);
+    const complete = (bytes: number) =>
+      world.call(replica, 'CompleteItem', {
+        ...item,
+        parts: [encodePart({ ...creation('/results/', true), data: new Uint8Array(bytes) })],
+      });
+    expect(() => complete(1024)).toThrow(withCode(code));
+    if (item.text === 'bad') world.call(replica, 'ReleaseItem', item);
+    else complete(900);
     return item.text;
   });
   expect(texts).toEqual(['bad', 'good', 'bad', 'late']);

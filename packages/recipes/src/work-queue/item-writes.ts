@@ -15,7 +15,9 @@ import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';
 import { DELAY_MS_MAX, failAttempt, handBack, recordOf } from './attempts';
-import { heldItem } from './take-item';
+import { heldItem, isReserveLow } from './take-item';
+
+const SMALL_RESULT_BYTES = 1024;
 
 export function* putItem(caller: Participant, request: RecipeRequest<'PutItem'>): Task<object> {
   const { path, data, delayMs } = request;
@@ -61,6 +63,9 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
   const claimed = [`${taken}/${name}`, worker.znode].map((each) => ({ ...deletion(each), expectedMzxid: token }));
   const isSameEntry = { type: 'check', path: entry, version: null, expectedCzxid: Number(czxid) } as const;
   const sessionId = worker.peek()?.ownerSessionId;
+  // A worker that records a small result must be able to drain a full queue too.
+  const partBytes = parts.reduce((sum, { length }) => sum + length, 0);
+  const isCoordination = partBytes <= SMALL_RESULT_BYTES && !isReserveLow(worker);
   let failed: Failure['operation'];
   function write(...paths: string[]): Task<UnaryResponse<'multi'>> {
     const operation = encodeMultiAfter(parts, [...claimed, isSameEntry, ...paths.map(deletion)]);
@@ -68,6 +73,7 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
     return worker.call({ type: 'multi', parts: [] }, 'any', {
       ...worker.once(requestIdOf(worker, operation, call.requestId)),
       operation,
+      isCoordination,
       onAnswer,
     });
   }

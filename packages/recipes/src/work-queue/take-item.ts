@@ -57,6 +57,11 @@ export function heldItem(worker: Participant, path: string, node: Stat): string 
   return name !== '' && worker.peek(`${queueLayout(path).taken}/${name}`)?.czxid === node.mzxid ? name : null;
 }
 
+/** Returns true if what remains of the reserve for coordination must be left to locks and registrations. */
+export function isReserveLow(worker: Participant): boolean {
+  return worker.deps.ports.engine.diagnosis.reserveUsedShare() > 0.5;
+}
+
 function sizeOf(worker: Participant, directory: string): number {
   return worker.peek(directory)?.numChildren ?? 0;
 }
@@ -64,8 +69,8 @@ function sizeOf(worker: Participant, directory: string): number {
 function* claimNext(worker: Participant, request: Request, node: Stat, live: LiveIndex<Index>, deadlineMs: number): Task<void> {
   const { path } = request;
   const { diagnosis } = worker.deps.ports.engine;
-  // Each failing item keeps an attempt record, so first attempts must leave half of the reserve to locks and registrations.
-  const retriesOnly = (): boolean => diagnosis.reserveUsedShare() > 0.5 && sizeOf(worker, queueLayout(path).attempts) >= ALWAYS_ADMITTED;
+  // Each failing item keeps an attempt record.
+  const retriesOnly = (): boolean => isReserveLow(worker) && sizeOf(worker, queueLayout(path).attempts) >= ALWAYS_ADMITTED;
   yield* deleteOrphan(worker, path);
   for (let losses = 0; worker.peek()?.mzxid === node.mzxid;) {
     const reserved: ItemRef[] = [];
