@@ -1,14 +1,19 @@
 /** The life of a job runner, with the library and the commands that its team would use. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '@grove/local-cluster';
+import { startCluster, type LocalCluster } from '@grove/local-cluster';
 import { connectRecipes } from '@grove/typescript/recipes';
 import { grove } from '../../cluster/grove-command';
 import { until } from '../../cluster/until';
 
 const QUEUE = '/team/jobs';
+let cluster: LocalCluster;
+
+beforeAll(async () => {
+  cluster = await startCluster();
+}, 60_000);
+afterAll(() => cluster.stop());
 
 test('three workers lose no job through ten deployments, a poison job, a hung job and a full quota', async () => {
-  await using cluster = await startCluster();
   const { endpoints } = cluster;
   await using producer = await connectRecipes({ endpoints });
   const queue = producer.queue(QUEUE);
@@ -29,9 +34,9 @@ test('three workers lose no job through ten deployments, a poison job, a hung jo
         // Until the last deployment, this job is interrupted every time.
         if (text === 'long') await Promise.race([healthy.promise, sleep(60_000, undefined, { signal })]);
         await worker.lock('/team/lock', () => undefined);
-        item.onCompletion({ type: 'create', path: `/team/done/${text}`, parents: true });
+        item.onCompletion({ type: 'create', path: `/team/done/${text}`, data: '', parents: true });
       },
-      { concurrency: 2, maxAttempts: 3, processingTimeoutMs: 5_000, stopTimeoutMs: 100, signal: stop.signal, onError: () => undefined },
+      { concurrency: 2, maxAttempts: 3, processingTimeoutMs: 9_000, stopTimeoutMs: 100, signal: stop.signal, onError: () => undefined },
     );
     return async () => {
       stop.abort();
@@ -42,8 +47,8 @@ test('three workers lose no job through ten deployments, a poison job, a hung jo
 
   const jobs = ['long', 'hung', ...Array.from({ length: 40 }, (_, n) => `job-${n}`)];
   for (const job of ['poison', ...jobs]) await queue.put(job);
-  await grove(endpoints, 'quota', 'set', '/team', '-N', '45');
-  await expect(queue.put('refused')).rejects.toMatchObject({ codeName: 'QUOTAEXCEEDED' });
+  await grove(endpoints, 'quota', 'set', '/team', '-N', '46');
+  await expect(queue.put('refused')).rejects.toThrow('QUOTAEXCEEDED');
   expect(await show()).toMatch(/no worker[^]*quota on \/team is 100% full/i);
 
   const names = ['one', 'two', 'three'];

@@ -160,7 +160,7 @@ groups:
           severity: critical
         annotations:
           summary: The cluster refuses writes that grow its data.
-          description: "A replica has reached its memory limit, or too few replicas have free disk space. Deletes still work, and writes resume automatically once space is freed. Remedy: Check /readyz on any replica for the cause and the affected replicas. Delete data, or add memory or disk space."
+          description: "A replica has reached its memory limit, or too few replicas have free disk space. Deletes, locks and queue takes still work, and writes resume automatically once space is freed. Remedy: Check /readyz on any replica for the cause and the affected replicas. Delete data, or add memory or disk space."
 
       - alert: GroveApplyBehind
         expr: grove_commit_index{job="grove"} - grove_applied_index{job="grove"} > 10000

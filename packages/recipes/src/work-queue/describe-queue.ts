@@ -40,9 +40,14 @@ export function* describeQueue(caller: Participant, { path, pageToken, call, ...
   const details = { isExempt: true, allowReadOnly };
   const list = (each: string, page: object) =>
     caller.call({ type: 'getChildren', path: each, watch: false, ...page }, [ErrorCode.NONODE], details);
-  const directories = [entries, delayed, line].filter((each) => caller.peek(each) !== null);
-  if (directories.length === 0) fail({ code: ErrorCode.NONODE, message: 'the znode is not a queue, or its queue has not been used yet' });
-  for (const each of directories) yield* caller.call({ type: 'exists', path: each, watch: false }, [ErrorCode.NONODE], details);
+  for (const each of [entries, delayed, line])
+    yield* caller.call({ type: 'exists', path: each, watch: false }, [ErrorCode.NONODE], details);
+  const workers = diagnosis.read({ type: 'getChildren', path: line, watch: false, pageSize: CLAIMS_MAX, withStat: true })?.entries ?? [];
+  const isQueue =
+    diagnosis.itemOrder(path) !== undefined ||
+    workers[0]?.name.endsWith('-worker') === true ||
+    [entries, taken].every((each) => caller.peek(each) !== null);
+  if (!isQueue) fail({ code: ErrorCode.NONODE, message: 'the znode is not a queue, or its queue has not been used yet' });
 
   /** Returns no bytes if the caller may not read the znode. */
   function* read(znode: string, bytes: number): Task<Uint8Array> {
@@ -86,12 +91,11 @@ export function* describeQueue(caller: Participant, { path, pageToken, call, ...
   }
   const page = (yield* list(dead, { pageSize: limit, pageToken })).result;
   for (const name of page?.children ?? []) deadLetters.push(yield* describe(`${dead}/${name}`, name, `${dead}/${name}/${DEAD_RECORD}`));
-  // A claim writes to the worker's znode.
-  const waiting = diagnosis.read({ type: 'getChildren', path: line, watch: false, pageSize: CLAIMS_MAX, withStat: true })?.entries ?? [];
   return {
     ...counts,
     dead: page?.stat.numChildren ?? 0,
-    waiting: waiting.filter(({ stat }) => stat?.version === 0).length,
+    // A claim writes to the worker's znode.
+    waiting: workers.filter(({ stat }) => stat?.version === 0).length,
     ...{ activeItems, failedItems, deadLetters, nowMs },
     nextPageToken: page?.nextPageToken,
   };

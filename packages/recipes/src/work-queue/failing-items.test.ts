@@ -129,5 +129,6 @@ test('a description needs only READ, and shows nothing that the caller may not r
   expect(() => world.call(1, 'RemoveDeadLetter', { path, item: deadLetters[1]?.item })).toThrow(withCode(ErrorCode.NOAUTH));
   world.call(1, 'PutItem', { path: '/private', id: world.newId(), acl: [own] }, owner);
   expect(() => world.describe(1, { path: '/private' })).toThrow(withCode(ErrorCode.NOAUTH));
-  expect(() => world.describe(1, { path: '/zookeeper' })).toThrow(withCode(ErrorCode.NONODE));
+  world.held(1, { path: '/services/line', kind: 'instance' });
+  expect(() => world.describe(1, { path: '/services' })).toThrow(withCode(ErrorCode.NONODE));
 });
