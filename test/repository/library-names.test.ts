@@ -12,6 +12,8 @@ interface Library {
   readonly clients: readonly string[];
   /** The members of those types that are no operations, or that only this library has. */
   readonly unlisted: string;
+  /** For a base class, the public class that inherits its members. */
+  readonly heirs?: Readonly<Record<string, string>>;
 }
 
 /** In the order of the table's columns. */
@@ -30,6 +32,7 @@ const libraries: Readonly<Record<string, Library>> = {
     member: /^ {4}(?:(?:async )?def | {4}self\.(?=\w+ = ))([a-z]\w*)/,
     clients: ['Client', 'Tree'],
     unlisted: 'cluster_id endpoint session server_info',
+    heirs: { Hold: 'Lock' },
   },
   Go: {
     files: 'packages/go/*.go',
@@ -48,7 +51,7 @@ const libraries: Readonly<Record<string, Library>> = {
 };
 
 /** Returns the library's declarations as `Type.member`. A function has an empty type. */
-function declarationsOf({ files, topLevel, member }: Library): string[] {
+function declarationsOf({ files, topLevel, member, heirs }: Library): string[] {
   return globSync(files, { cwd: repositoryRoot }).flatMap((file) => {
     let owner = '';
     return readFileSync(join(repositoryRoot, file), 'utf8')
@@ -58,7 +61,7 @@ function declarationsOf({ files, topLevel, member }: Library): string[] {
         const found = topLevel.exec(line)?.groups;
         if (found !== undefined) owner = found['owner'] ?? '';
         const name = found === undefined ? member.exec(line)?.[1] : found['name'];
-        return name === undefined ? [] : `${owner}.${name}`;
+        return name === undefined ? [] : `${heirs?.[owner] ?? owner}.${name}`;
       });
   });
 }
