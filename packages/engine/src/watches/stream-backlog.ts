@@ -12,6 +12,16 @@ const END_GRACE_MS = 5_000;
 const STREAM_BYTES_MAX = 1024 * 1024;
 const COUNTED_PER_MS = 100;
 
+/** A listing or a replay, current events with large values, or other current events. */
+export type ResponseKind = 'bulk' | 'large' | 'small';
+/**
+ * The share of the limit up to which a client that has read all its responses is served. Slow readers of listings thus leave room for current
+ * events. A small response is always sent, because it costs about as much as its stream does.
+ */
+const SHARES: Readonly<Record<ResponseKind, number>> = { bulk: 0.75, large: 1, small: Infinity };
+const UNREAD_SHARE = 0.5;
+const SMALL_BYTES = 2 * 1024;
+
 /** Limits the total size of the unread responses of all Watch streams. */
 export class StreamBacklog {
   bytes = 0;
@@ -21,16 +31,18 @@ export class StreamBacklog {
 
   constructor(private readonly maxBytes: number) {}
 
-  /**
-   * Returns true if more responses may be sent to this sink. If the total backlog exceeds half of the limit, only clients that have read
-   * all their responses are served.
-   */
-  admits(sink: WatchSink): boolean {
-    return sink.backlogBytes() <= STREAM_BYTES_MAX && this.bytes < (this.unread.has(sink) ? this.maxBytes / 2 : this.maxBytes);
+  /** Returns true if a response of this kind may be sent to the sink. */
+  admits(sink: WatchSink, kind: ResponseKind): boolean {
+    return sink.backlogBytes() <= STREAM_BYTES_MAX && this.bytes < this.maxBytes * (this.unread.has(sink) ? UNREAD_SHARE : SHARES[kind]);
+  }
+
+  /** The size at which a response must end, and above which an event must wait. */
+  get responseBytesMax(): number {
+    return this.bytes < this.maxBytes ? Infinity : SMALL_BYTES;
   }
 
   isStalled(sink: WatchSink, nowMs: number): boolean {
-    return this.bytes >= this.maxBytes / 2 && nowMs - (this.unread.get(sink)?.progressMs ?? nowMs) >= STALLED_MS;
+    return this.bytes >= this.maxBytes * UNREAD_SHARE && nowMs - (this.unread.get(sink)?.progressMs ?? nowMs) >= STALLED_MS;
   }
 
   onSent(sink: WatchSink, nowMs: number): void {

@@ -279,6 +279,30 @@ test('reports no consistent point inside a multi that spans responses', () => {
   expect(sizes).toEqual([2_503, 2_504]);
 });
 
+test.each([1, 7])(
+  'a client that reads more slowly than the subtree is written becomes consistent again and again: multis of %i',
+  (parts) => {
+    const replica = new Replica(new Tree({ ...OPTIONS, valueHistoryMaxBytes: 1 << 27 })).do(create('/r'));
+    const paths = Array.from({ length: 100 }, (_, n) => `/r/${n}`);
+    const data = 'x'.repeat(30_000);
+    replica.do(...paths.map((path) => create(path, data)));
+    const client = new Client().connect(replica);
+    const lags: number[] = [];
+    client.onConsistent = (zxid) => lags.push((replica.tree.appliedZxid - zxid) * parts);
+    // Each turn writes 1.3 MB, and reads one response of about 0.5 MB.
+    for (let turn = 0, written = 0; turn < 60; turn += 1) {
+      for (let n = 0; n < 42 / parts; n += 1)
+        replica.apply({ type: 'multi', parts: Array.from({ length: parts }, () => set(paths[written++ % 100] ?? '', data)) });
+      client.credit = 1;
+      replica.streams.flush(1_000 * turn);
+      client.responses = [];
+    }
+    expect(client.map.size).toBe(101);
+    expect(lags.length).toBeGreaterThan(3);
+    expect(Math.max(...lags)).toBeLessThan(600);
+  },
+);
+
 type Model = ReadonlyMap<string, { readonly data: string; readonly reader: string }>;
 
 test.each([...Array(20).keys()])('P7 the map equals the tree at each consistent point: seed %i', (seed) => {

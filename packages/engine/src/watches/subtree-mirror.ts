@@ -37,6 +37,8 @@ import { EVENTS_PER_RESPONSE, RESPONSE_BYTES_MAX } from './replay-limits';
 /** The cost of a page, and of a znode that is sent or checked, in history records examined. */
 const PAGE_WORK = 20;
 const ZNODE_WORK = 2;
+/** How many history records a slow stream examines at a time for superseded values. */
+const LOOKAHEAD_RECORDS = 8 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
 type RecordAt = (position: number) => SharedEvents;
@@ -63,6 +65,12 @@ export class SubtreeMirror {
   private principal: ResolvedPrincipal;
   private scope: Uint8Array;
   private wasConsistent = false;
+  /** True if changes were sent since the last page. */
+  private isPageDue = false;
+  /** Set if the client has not kept up with its responses. */
+  isSlow = false;
+  /** One bit for each history position from `from` until `to`, which is set if a later change in that range replaces the value. */
+  private superseded = { from: 0, to: 0, bits: NO_BYTES };
   /** The level of the deepest watched znodes. */
   readonly levelMax: number;
 
@@ -71,7 +79,7 @@ export class SubtreeMirror {
     private readonly call: WatchCall,
     private readonly reader: ReadCaller,
     /** The next history position to examine, and the last change examined. `skip` passes over unrelated changes. */
-    private readonly at: { position: number; zxid: number; ordinal: number; skip(): void },
+    private readonly at: { position: number; zxid: number; ordinal: number; largePosition: number; skip(): void },
   ) {
     this.levelMax = levelOf(call.path) + (call.recursive ? (call.maxDepth ?? 0) || Infinity : 0);
     this.principal = tree.callers.principalOf(reader);
@@ -106,6 +114,10 @@ export class SubtreeMirror {
     return !this.wasConsistent || this.principal !== tree.callers.principalOf(this.reader) || !isInMemory(tree.history, this.at);
   }
 
+  get isListing(): boolean {
+    return this.listings.length > 0;
+  }
+
   /** True if a response must be sent before `advance` is called again. */
   get hasNews(): boolean {
     return this.eventCount > 0 || this.clearPrefixes.length > 0 || this.isConsistent !== this.wasConsistent;
@@ -115,15 +127,53 @@ export class SubtreeMirror {
     return this.listings.length === 0 && this.at.ordinal === END_OF_ZXID && this.at.zxid >= this.newestZxid;
   }
 
-  /** Collects the next response. Returns the work done, in history records, which exceeds `workMax` by at most one page. */
-  advance(recordAt: RecordAt, workMax: number): number {
+  /**
+   * Collects the next response. Returns the work done, in history records, which exceeds `workMax` by at most one page or one lookahead.
+   * Changes end at `bytesMax`, and before a larger value.
+   */
+  advance(recordAt: RecordAt, workMax: number, bytesMax: number): number {
     const { tree, at } = this;
     const principal = tree.callers.principalOf(this.reader);
     if (principal !== this.principal) this.onPrincipal(principal);
     else if (!isInMemory(tree.history, at)) this.startAgain();
-    else if (this.listings.length > 1 || (this.listings.length === 1 && at.position === tree.history.nextPosition)) return this.sendPage();
-    else return this.sendChanges(recordAt, workMax);
+    else if (this.isSlow && at.position >= this.superseded.to) return this.findSuperseded();
+    else {
+      // Pages alternate with changes, because a client that reads more slowly than the subtree is written never catches up.
+      const isPage = this.listings.length > 1 || (this.isListing && (this.isPageDue || at.position === tree.history.nextPosition));
+      const work = isPage ? this.sendPage() : this.sendChanges(recordAt, workMax, bytesMax);
+      this.isPageDue = !isPage && this.eventCount > 0;
+      return work;
+    }
     return PAGE_WORK;
+  }
+
+  /**
+   * Marks the values that are replaced within the next records. The range is fixed, so that the stream reaches a consistent state at its
+   * end, however often the znodes are written meanwhile.
+   */
+  private findSuperseded(): number {
+    const { history } = this.tree;
+    const from = this.at.position;
+    // A state that the stream is approaching must be reported before a later one is chosen.
+    const end = this.isListing || this.wasConsistent ? history.nextPosition : history.positionAfter(this.newestZxid, END_OF_ZXID);
+    const to = Math.max(from, Math.min(end, from + LOOKAHEAD_RECORDS));
+    const bits = new Uint8Array(Math.ceil((to - from) / 8));
+    const replacedZxids = new Map<string, number>();
+    for (let offset = to - from - 1; offset >= 0; offset -= 1) {
+      const { path, kind, zxid } = history.at(from + offset);
+      if ((kind !== 'created' && kind !== 'dataChanged' && kind !== 'deleted') || !this.covers(path)) continue;
+      const replacedZxid = replacedZxids.getOrInsert(path, zxid);
+      if (replacedZxid === zxid || kind === 'deleted') continue;
+      bits[offset >> 3] = (bits[offset >> 3] ?? 0) | (1 << (offset & 7));
+      this.newestZxid = Math.max(this.newestZxid, replacedZxid);
+    }
+    [this.superseded, this.isSlow] = [{ from, to, bits }, false];
+    return 1 + to - from;
+  }
+
+  private isSuperseded(position: number): boolean {
+    const offset = position - this.superseded.from;
+    return ((this.superseded.bits[offset >> 3] ?? 0) & (1 << (offset & 7))) !== 0;
   }
 
   /** Appends the collected fields of a WatchResponse, and its cursor. */
@@ -167,18 +217,22 @@ export class SubtreeMirror {
   }
 
   /** Examines history records until the response is full. */
-  private sendChanges(recordAt: RecordAt, workMax: number): number {
+  private sendChanges(recordAt: RecordAt, workMax: number, bytesMax: number): number {
     const { tree, at } = this;
     const end = tree.history.nextPosition;
     const endsZxid = (): boolean => at.position === end || recordAt(at.position).change.zxid !== at.zxid;
     let work = 1;
-    while (at.position < end && work <= workMax && this.listings.length <= 1 && !this.isFull) {
+    while (at.position < end && work <= workMax && this.listings.length <= 1 && !this.isFull(bytesMax)) {
       const record = recordAt(at.position);
       const { change } = record;
       if (change.kind !== 'sequenceAdvanced' && this.covers(change.path)) {
         // The client clears prefixes before it applies the events of the same response.
         if (change.kind === 'aclChanged' && this.eventCount > 0) break;
-        this.sendChange(record);
+        if (bytesMax < Infinity && this.valueBytesOf(record) > bytesMax) {
+          at.largePosition = at.position;
+          break;
+        }
+        if (!this.isSuperseded(at.position)) this.sendChange(record);
         work += ZNODE_WORK * (1 + levelOf(change.path) - levelOf(this.call.path));
       }
       work += 1;
@@ -194,8 +248,13 @@ export class SubtreeMirror {
     return work;
   }
 
-  private get isFull(): boolean {
-    return this.eventCount >= EVENTS_PER_RESPONSE || (this.events?.byteLength ?? 0) >= RESPONSE_BYTES_MAX;
+  private isFull(bytesMax: number): boolean {
+    return this.eventCount >= EVENTS_PER_RESPONSE || (this.events?.byteLength ?? 0) >= Math.min(RESPONSE_BYTES_MAX, bytesMax);
+  }
+
+  /** Returns an upper bound for the value that `sendChange` sends. */
+  private valueBytesOf({ change }: SharedEvents): number {
+    return Math.max(this.tree.valuesAt(this.at.position)?.data?.length ?? 0, this.tree.dataLength(change.path));
   }
 
   private sendChange(record: SharedEvents): void {

@@ -163,3 +163,35 @@ test('unread responses of all Watch streams are bounded, and a stream that is re
   expect(healthy.seen.code).toBe(0);
   expect(healthy.seen.bytes).toBeGreaterThan(20 * 50_000);
 });
+
+test.each([
+  ['listings', { initialState: true }, 50_000],
+  ['large events', {}, 10],
+])('slow readers of %s do not delay an unrelated event', (_, options, eventBytes) => {
+  const { cluster, client, engine } = start({ maxBacklogBytes: 4 * MIB });
+  const open = (path: string, bytesPerMs: number, more: object) => {
+    const seen = { bytes: 0, unread: 0, sinceMs: cluster.clock.nowMs };
+    const backlogBytes = (): number => Math.max(0, seen.unread - bytesPerMs * (cluster.clock.nowMs - seen.sinceMs));
+    const send = ({ length }: Uint8Array): void =>
+      void Object.assign(seen, { bytes: seen.bytes + length, unread: backlogBytes() + length, sinceMs: cluster.clock.nowMs });
+    const call = { path, recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0, withData: true, ...more };
+    engine.openWatch(call, { send, backlogBytes, end: () => undefined });
+    return seen;
+  };
+  for (const path of ['/big', '/other']) client.do(create(path));
+  const unrelated = [open('/other', 1e9, {}), open('/other', 1e9, { initialState: true })];
+  const fill = (prefix: string): void => {
+    for (let n = 0; n < 30; n += 1) client.do(create(`/big/${prefix}${n}`, 'x'.repeat(100_000)));
+  };
+  fill('a');
+  const slow = Array.from({ length: 100 }, () => open('/big', 80, options));
+  fill('b');
+  for (let n = 0; n < 20; n += 1) {
+    cluster.clock.run(500);
+    const before = unrelated.map(({ bytes }) => bytes);
+    client.do(create(`/other/${n}`, 'x'.repeat(eventBytes)));
+    cluster.clock.run(10);
+    expect(unrelated.map(({ bytes }, at) => bytes - (before[at] ?? 0) > eventBytes)).toEqual([true, true]);
+  }
+  expect(slow.reduce((sum, { bytes }) => sum + bytes, 0)).toBeGreaterThan(4 * MIB);
+});

@@ -54,6 +54,8 @@ export class WatchStream implements ReplayClient {
   private valuesGoneBefore = 0;
   /** The history position of the first change after the stream has started. */
   private liveFrom = 0;
+  /** The history position of an event that was too large for the backlog, or -1. */
+  largePosition = -1;
   private sentMs = this.context.nowMs();
   private sentZxid = -1;
   private sentPolicy: unknown = null;
@@ -121,7 +123,10 @@ export class WatchStream implements ReplayClient {
       else this.sendEvents(streams.work + workMax);
     }
     if (!streams.has(this)) return;
-    if (this.isBlocked) return streams.setTimer(this, retryMs(this.sentMs, nowMs));
+    if (this.isBlocked) {
+      if (this.mirror !== null) this.mirror.isSlow = this.hasWork;
+      return streams.setTimer(this, retryMs(this.sentMs, nowMs));
+    }
     if (this.disk === null && this.hasWork) streams.requeue(this);
     else if (this.disk === null) this.onCaughtUp();
     streams.setTimer(this, Math.min(this.sendBookmark(nowMs), nowMs + Math.max(SLOT_MS, this.loginValidMs)));
@@ -148,7 +153,8 @@ export class WatchStream implements ReplayClient {
   }
 
   private get isBlocked(): boolean {
-    return !this.streams.backlog.admits(this.sink);
+    const isBulk = this.disk !== null || this.position < this.liveFrom || this.mirror?.isListing === true;
+    return !this.streams.backlog.admits(this.sink, isBulk ? 'bulk' : this.largePosition === this.position ? 'large' : 'small');
   }
 
   /** Enters the index, and so advances to the applied zxid. */
@@ -261,11 +267,15 @@ export class WatchStream implements ReplayClient {
       if (type !== null && (call.types.length === 0 || call.types.includes(type)) && mayReceive(tree, reader, change, type)) {
         if (this.needsValuesFromDisk(change, type) && this.readFromDisk()) break;
         const event = record.eventFor(reader, type, call.recursive ? change.path : call.path, this.requestedValues);
+        if (event.valueBytes > streams.backlog.responseBytesMax) {
+          this.largePosition = this.position;
+          break;
+        }
         events.presentBytesField(1, event.encoded(true));
         count += 1;
       }
       this.moveTo(change, this.position + 1);
-      if (count < EVENTS_PER_RESPONSE && events.byteLength < RESPONSE_BYTES_MAX) continue;
+      if (count < EVENTS_PER_RESPONSE && events.byteLength < Math.min(RESPONSE_BYTES_MAX, streams.backlog.responseBytesMax)) continue;
       this.respond(events.take(), count);
       count = 0;
       if (this.isBlocked) return;
@@ -277,7 +287,7 @@ export class WatchStream implements ReplayClient {
   private sendMirror(mirror: SubtreeMirror, workEnd: number): void {
     const { streams } = this;
     while (this.hasWork && streams.work < workEnd && !this.isBlocked) {
-      streams.work += mirror.advance(streams.recordAt, workEnd - streams.work);
+      streams.work += mirror.advance(streams.recordAt, workEnd - streams.work, streams.backlog.responseBytesMax);
       if (mirror.isRefused && !this.authorize()) return;
       if (mirror.hasNews) this.respond(undefined, mirror.eventCount);
     }
