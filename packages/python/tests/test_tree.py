@@ -81,12 +81,12 @@ def test_data_beyond_the_limit_is_refused(client: Client, excess: int) -> None:
         client.set("/big", largest + bytes(excess))
 
 
-def test_a_full_quota_rejects_a_lock_and_leaves_no_node(client: Client) -> None:
+def test_a_full_quota_rejects_a_lock_with_large_data_and_leaves_no_node(client: Client) -> None:
     client.create("/q")
     client.set_quota("/q", Quota(count_hard=1))
     assert [usage.quota for usage in client.list_quotas("/q")] == [Quota(count_hard=1)]
     with pytest.raises(grovekeeper.QuotaExceededError):
-        client.lock("/q")
+        client.lock("/q", data=bytes(2000))
     assert client.children("/q") == []
 
 
