@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -184,6 +185,26 @@ func TestWorkContinuesAfterAPanicAndAHandlersInvalidCall(t *testing.T) {
 	if len(reported) != 2 || !strings.Contains(reported[0].Error(), "poison") || !errors.Is(reported[1], grove.ErrBadArguments) ||
 		must(queue.Size(ctx)) != 0 {
 		t.Fatalf("got %v", reported)
+	}
+}
+
+func TestAStopOfWorkReportsACompletionThatGetsNoResponse(t *testing.T) {
+	ctx, client, root := setUp(t)
+	expect(t, client.Queue(root).Put(ctx, nil), nil)
+	var frozen atomic.Bool
+	worker := must(grove.Connect(ctx, grove.Config{Endpoints: []string{startProxy(t, &frozen)}}))
+	defer worker.Close()
+	defer frozen.Store(false)
+	working, stop := context.WithCancel(ctx)
+	var reported error
+	start := time.Now()
+	expect(t, worker.Queue(root).Work(working, func(context.Context, grove.Item) error {
+		frozen.Store(true)
+		stop()
+		return nil
+	}, grove.StopTimeout(time.Second), grove.OnError(func(err error) { reported = err })), nil)
+	if expect(t, reported, grove.ErrOutcomeUnknown); time.Since(start) > 8*time.Second {
+		t.Fatalf("the stop took %v", time.Since(start))
 	}
 }
 

@@ -74,11 +74,12 @@ func (cl *claim) decide(outcome error) error {
 // item was lost before its completion, the result matches [ErrLockLost]. Unlike a lost lock, a lost item does not make the
 // client's writes fail, so pass the writes that depend on the item to [Item.OnCompletion].
 func (q *Queue) Take(ctx context.Context, fn func(context.Context, Item) error, opts ...TakeOption) error {
-	return q.take(ctx, ctx, fn, collect(append([]TakeOption{defaultRetryDelay}, opts...)))
+	return q.take(ctx, ctx, q.client.ctx, fn, collect(append([]TakeOption{defaultRetryDelay}, opts...)))
 }
 
-// take waits for an item within ctx. The handler's context is derived from parent.
-func (q *Queue) take(ctx, parent context.Context, fn func(context.Context, Item) error, o *options) (err error) {
+// take waits for an item within ctx. The handler's context is derived from parent, and the completion is awaited
+// until completing ends.
+func (q *Queue) take(ctx, parent, completing context.Context, fn func(context.Context, Item) error, o *options) (err error) {
 	if err := q.validate(o); err != nil {
 		return err
 	}
@@ -141,11 +142,11 @@ func (q *Queue) take(ctx, parent context.Context, fn func(context.Context, Item)
 	if err := fn(lock.Context(), Item{Data: item.Data, Attempt: int(item.Attempt), Token: item.Token, claim: cl}); err != nil {
 		return err
 	}
-	return q.complete(cl, item)
+	return q.complete(completing, cl, item)
 }
 
 // complete removes the item and applies the handler's operations, after the client's earlier writes.
-func (q *Queue) complete(cl *claim, item *pb.TakeItemResponse) error {
+func (q *Queue) complete(ctx context.Context, cl *claim, item *pb.TakeItemResponse) error {
 	c, worker := q.client, cl.worker
 	cl.mu.Lock()
 	multi := combine(cl.ops)
@@ -165,15 +166,17 @@ func (q *Queue) complete(cl *claim, item *pb.TakeItemResponse) error {
 		Path: c.root.absolute(q.path), Id: worker.id, Token: item.Token, Item: item.Item,
 		Parts: c.root.outgoing(multi.request).(*pb.MultiRequest).Parts,
 	}
-	err := worker.call(c.ctx, idempotent, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
+	ctx, cancel := bind(ctx, c.ctx)
+	defer cancel()
+	err := worker.call(ctx, idempotent, 0, func(ctx context.Context, stub pb.RecipeServiceClient, call *pb.CallOptions) (int64, error) {
 		request.Call = call
 		response, err := stub.CompleteItem(ctx, request)
 		return response.GetZxid(), err
 	})
-	switch codeOf(err) {
-	case ErrLockExpired, ErrSessionExpired:
+	switch code := codeOf(err); {
+	case code == ErrLockExpired || code == ErrSessionExpired:
 		return newError(ErrLockLost, q.path, "the claim or the item is gone").causedBy(err)
-	case ErrOperationTimeout, ErrClosed:
+	case code == ErrOperationTimeout || code == ErrClosed || err != nil && hasEnded(ctx):
 		return newError(ErrOutcomeUnknown, q.path, "the item may have been removed; otherwise it is delivered again").causedBy(err)
 	}
 	return err

@@ -49,13 +49,15 @@ func (q *Queue) Work(ctx context.Context, fn func(context.Context, Item) error, 
 func (q *Queue) runSlot(ctx, handlers context.Context, fn func(context.Context, Item) error, o *options) error {
 	for pause := time.Duration(0); sleep(ctx, pause); {
 		isTaken := false
-		err := q.take(ctx, handlers, func(held context.Context, item Item) error {
+		err := q.take(ctx, handlers, handlers, func(held context.Context, item Item) error {
 			if isTaken, pause = true, 0; hasEnded(ctx) || q.client.hasBegunClosing() {
 				return ErrHandBack
 			}
 			return runDetached(held, handlers, fn, item)
 		}, o)
 		switch {
+		case isTaken && codeOf(err) == ErrOutcomeUnknown:
+			// A finished item may be delivered again, which is reported even during a stop.
 		case q.client.hasBegunClosing() || handlers.Err() != nil || (!isTaken && hasEnded(ctx)):
 			return nil
 		case !isTaken && codeOf(err) == ErrBadArguments:

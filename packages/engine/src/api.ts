@@ -364,6 +364,8 @@ export interface DiagnosisApi {
   dataPrefix(path: string, bytes: number): Uint8Array;
   /** Returns the order of a work queue's items, or undefined if it has none. The result is valid until the next entry is applied. */
   itemOrder(path: string): ItemOrder | undefined;
+  /** Returns true if resource pressure makes this replica reject writes that add data. */
+  isRefusingData(): boolean;
   /** Returns the used share of the memory in which clients can still coordinate under resource pressure. */
   reserveUsedShare(): number;
   /** Returns an estimate of the time that a write would get now. It is not ahead of the leader's clock. */

@@ -861,7 +861,7 @@ type TakeItemRequest struct {
 	// If the attempt fails, and the item has had at least this many, it becomes a dead letter. 0 for unlimited retries.
 	MaxAttempts int32 `protobuf:"varint,7,opt,name=max_attempts,json=maxAttempts,proto3" json:"max_attempts,omitempty"`
 	// The attempt fails if it takes longer than this many milliseconds; 0 for no limit. The worker must stop by then. A
-	// second later, another worker can take the item.
+	// second later, another worker can take the item away; until one does, a completion still succeeds.
 	ProcessingTimeoutMs int32 `protobuf:"varint,8,opt,name=processing_timeout_ms,json=processingTimeoutMs,proto3" json:"processing_timeout_ms,omitempty"`
 	// As in HoldRequest.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`

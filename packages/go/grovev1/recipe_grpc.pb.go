@@ -65,7 +65,9 @@ type RecipeServiceClient interface {
 	TakeItem(ctx context.Context, in *TakeItemRequest, opts ...grpc.CallOption) (*TakeItemResponse, error)
 	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
-	// the error names it as for Multi, nothing changes, and the item is still held.
+	// the error names it as for Multi, nothing changes, and the item is still held. If a quota, the memory or the disk has
+	// no space for the parts, the error is QUOTAEXCEEDED, and the attempt no longer counts: release the item, which is then
+	// retried after 10 seconds.
 	CompleteItem(ctx context.Context, in *CompleteItemRequest, opts ...grpc.CallOption) (*CompleteItemResponse, error)
 	// ReleaseItem ends a take without completing the item. With the take's `token`, the attempt has failed. Without it, the
 	// item is handed back, which counts as no attempt, or the caller stops waiting. It succeeds if nothing is held.
@@ -233,7 +235,9 @@ type RecipeServiceServer interface {
 	TakeItem(context.Context, *TakeItemRequest) (*TakeItemResponse, error)
 	// CompleteItem removes a held item and applies `parts` in the same atomic write, so these take effect exactly once per
 	// item. A retry returns the original result. Fails with LOCKEXPIRED if the item is no longer held. If a part fails,
-	// the error names it as for Multi, nothing changes, and the item is still held.
+	// the error names it as for Multi, nothing changes, and the item is still held. If a quota, the memory or the disk has
+	// no space for the parts, the error is QUOTAEXCEEDED, and the attempt no longer counts: release the item, which is then
+	// retried after 10 seconds.
 	CompleteItem(context.Context, *CompleteItemRequest) (*CompleteItemResponse, error)
 	// ReleaseItem ends a take without completing the item. With the take's `token`, the attempt has failed. Without it, the
 	// item is handed back, which counts as no attempt, or the caller stops waiting. It succeeds if nothing is held.

@@ -176,10 +176,10 @@ def test_work_logs_an_error_and_continues_until_it_is_stopped(
     assert (attempts, len(caplog.records), logged in caplog.text, next_attempt(queue)) == ([1, 2], 1, True, 1)
 
 
-def test_a_handler_that_exits_stops_the_worker(queue: Queue) -> None:
+def test_a_handler_that_exits_fails_its_attempt_and_stops_the_worker(queue: Queue) -> None:
     with pytest.raises(SystemExit, match="7"):
         queue.work(lambda _: sys.exit(7), concurrency=2)
-    assert next_attempt(queue) == 1
+    assert next_attempt(queue) == 2
 
 
 def test_a_handler_can_close_the_client(queue: Queue, grove_replica: Replica) -> None:

@@ -102,6 +102,10 @@ export class Diagnosis implements DiagnosisApi {
     return this.context()?.tree.itemOrder(path);
   }
 
+  isRefusingData(): boolean {
+    return (this.context()?.pressure.refused ?? 0) !== 0;
+  }
+
   reserveUsedShare(): number {
     return this.context()?.admission.reserve.usedShare ?? 0;
   }

@@ -1,4 +1,4 @@
-import { NodeKindNumber, OperationField, decodeUtf8, type OperationReader, type OperationView } from '@grove/wire';
+import { NodeKindNumber, OperationField, decodeUtf8, parentOf, type OperationReader, type OperationView } from '@grove/wire';
 import type { UnaryCall } from '../api';
 import type { Context } from '../context';
 
@@ -63,8 +63,16 @@ export class CoordinationReserve {
       if (field === OperationField.setData)
         return this.context.tree.isEphemeral(decodeUtf8(buffer, operation.pathStart, operation.pathEnd) ?? '');
       const isParent = dataBytes === 0 && !operation.sequential && (kind === NodeKindNumber.container || operation.forRecipe);
-      return kind === NodeKindNumber.ephemeral || isParent;
+      return (
+        kind === NodeKindNumber.ephemeral || isParent || (dataBytes === 0 && !operation.sequential && this.isForClaims(buffer, operation))
+      );
     });
+  }
+
+  /** Returns true for the `taken` of a queue with items, which a kazoo worker creates before its first claim. */
+  private isForClaims(buffer: Uint8Array, { pathStart, pathEnd }: OperationView): boolean {
+    const path = decodeUtf8(buffer, pathStart, pathEnd) ?? '';
+    return path.endsWith('/taken') && this.context.tree.itemOrder(parentOf(path)) !== undefined;
   }
 }
 

@@ -15,6 +15,9 @@ import { burial } from './dead-letters';
 
 export const DELAY_MS_MAX = 1e13;
 const ERROR_CHARS_MAX = 200;
+export const CRASHED = "the attempt ended without a result, for example because the worker's session expired";
+/** How long an item waits after its completion was refused for lack of space. */
+const NO_SPACE_DELAY_MS = 10_000;
 
 export type AttemptRecord = Attempts & Stat & { readonly name: string };
 type Backoff = Partial<Pick<RecipeRequest<'ReleaseItem'>, 'retryDelayMs' | 'maxRetryDelayMs'>>;
@@ -40,6 +43,16 @@ export function handBack(worker: Participant, path: string, { name, version, cou
   ]);
 }
 
+/** Takes back the attempt of an item that is still held, so that its release counts none and is followed by a backoff. */
+export function postpone(worker: Participant, path: string, { name, version, count }: AttemptRecord, cause: string): Task<number> {
+  const data = encodeAttempts({ count: count - 1, delayMs: NO_SPACE_DELAY_MS, error: shortened(cause) });
+  return write(worker, [{ type: 'setData', path: `${queueLayout(path).attempts}/${name}`, version, data }]);
+}
+
+function shortened(error: string): string {
+  return error.slice(0, ERROR_CHARS_MAX).toWellFormed();
+}
+
 /** Records that an attempt has failed, together with `others`. The item gets a backoff, or becomes a dead letter. Returns the code of the write. */
 export function* failAttempt(
   worker: Participant,
@@ -50,7 +63,7 @@ export function* failAttempt(
   others: readonly MultiPart[] = [],
 ): Task<number> {
   const { name, version, count } = record;
-  const error = cause.slice(0, ERROR_CHARS_MAX).toWellFormed();
+  const error = shortened(cause);
   const target = { path: `${queueLayout(path).attempts}/${name}`, version };
   if (isLastAttempt(record)) {
     const move = yield* burial(worker, path, name, encodeAttempts({ count, error }));

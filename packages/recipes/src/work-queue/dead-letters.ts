@@ -1,6 +1,6 @@
 import { ErrorCode, itemPrefix, itemPriority, queueLayout, type MultiPart, type RecipeRequest } from '@grove/wire';
 import type { Participant } from '../participant';
-import { check, type Task } from '../task';
+import type { Task } from '../task';
 
 /** The child of a dead letter that holds its last attempt record. */
 export const DEAD_RECORD = 'attempts';
@@ -30,7 +30,7 @@ export function* burial(worker: Participant, path: string, name: string, record:
 
 /** Serves RemoveDeadLetter. A retry adds less than it deletes, so it works when data is refused. */
 export function* removeDeadLetter(caller: Participant, { path, item, retry }: RecipeRequest<'RemoveDeadLetter'>): Task<object> {
-  check(DEAD_LETTER_NAME.test(item), 'item must be that of a dead letter in a DescribeQueue response');
+  if (!DEAD_LETTER_NAME.test(item)) return { found: false };
   const letter = `${queueLayout(path).dead}/${item}`;
   const { result } = yield* caller.call({ type: 'getData', path: letter, watch: false }, [ErrorCode.NONODE], { linearizable: true });
   if (result === null) return { found: false };

@@ -12,7 +12,7 @@ import {
 } from '@grove/wire';
 import type { Participant } from '../participant';
 import { awaiting, check, fail, type Task } from '../task';
-import { recordOf } from './attempts';
+import { CRASHED, recordOf } from './attempts';
 import { DEAD_RECORD } from './dead-letters';
 
 type Response = Encodable<RecipeResponse<'DescribeQueue'>>;
@@ -87,7 +87,12 @@ export function* describeQueue(caller: Participant, { path, pageToken, call, ...
     const record = recordOf(caller, path, name);
     if (record === null) continue;
     const item = yield* describe(`${entries}/${name}`, name, `${attempts}/${name}`);
-    failedItems.push({ ...item, sinceMs: record.mtimeMs, untilMs: record.mtimeMs + record.delayMs });
+    failedItems.push({
+      ...item,
+      ...(record.isOpen && { error: CRASHED }),
+      sinceMs: record.mtimeMs,
+      untilMs: record.mtimeMs + record.delayMs,
+    });
   }
   const page = (yield* list(dead, { pageSize: limit, pageToken })).result;
   for (const name of page?.children ?? []) deadLetters.push(yield* describe(`${dead}/${name}`, name, `${dead}/${name}/${DEAD_RECORD}`));

@@ -39,6 +39,7 @@ test('the last failed attempt makes a dead letter, which can be retried or delet
   expect(world.children(`${path}/entries`)).toEqual(['entry-007-0000000001']);
   fail('first');
   fail('second');
+  expect(world.call(1, 'RemoveDeadLetter', { path, item: '../line' }).found).toBe(false);
   expect(remove(false).sort()).toEqual([false, true]);
   expect(['entries', 'taken', 'attempts', 'dead'].flatMap((name) => world.children(`${path}/${name}`))).toEqual([]);
 });
@@ -48,6 +49,7 @@ test('an item that crashes its workers becomes a dead letter', () => {
   const attempts = [1, 2].map((replica) => {
     const { attempt } = world.take(replica, { maxAttempts: 2, timeoutMs: 1_000 });
     world.cluster.clock.run(3_000);
+    expect(world.describe().failedItems[0]?.error).toContain('without a result');
     return attempt;
   });
   world.put('next');

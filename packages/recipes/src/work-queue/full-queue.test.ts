@@ -5,6 +5,8 @@ const MIB = 1024 * 1024;
 const noLimits = { countSoft: -1, countHard: -1, bytesSoft: -1, bytesHard: -1 };
 const withCode = (code: number): Error => expect.objectContaining({ code }) as Error;
 
+const result = (bytes: number): Uint8Array => encodePart({ ...creation('/results/', true), data: new Uint8Array(bytes) });
+
 function fillMemory(world: QueueTestCluster): void {
   const data = new Uint8Array(100_000);
   for (let code = 0; code === 0; world.cluster.clock.run(300)) code = world.do({ ...creation('/data/', true), data })?.code ?? -1;
@@ -44,21 +46,21 @@ test.each([
   expect(world.call(3, 'EnterBarrier', { path: '/barrier', id: world.newId(), members: 1 }).state).toBe('held');
   expect(world.refused({ data: new Uint8Array(1025) }).code).toBe(code);
   expect(world.do({ ...creation('/kazoo-lock'), kind: 'ephemeral' }, '', openSession(world))?.code).toBe(ErrorCode.OK);
+  expect(world.do(creation(`${path}/taken`))?.code).toBe(ErrorCode.OK);
   const texts = [1, 2, 3, 1].map((replica) => {
     const item = world.take(replica, { maxAttempts: 2 });
-    const complete = (bytes: number) =>
-      world.call(replica, 'CompleteItem', {
-        ...item,
-        parts: [encodePart({ ...creation('/results/', true), data: new Uint8Array(bytes) })],
-      });
-    expect(() => complete(1024)).toThrow(withCode(code));
-    if (item.text === 'bad') world.call(replica, 'ReleaseItem', item);
-    else complete(900);
+    world.call(replica, item.text === 'bad' ? 'ReleaseItem' : 'CompleteItem', { ...item, parts: [result(900)] });
     return item.text;
   });
   expect(texts).toEqual(['bad', 'good', 'bad', 'late']);
   expect(world.take().state).toBe('queued');
   expect(world.call(1, 'RemoveDeadLetter', { path, item: world.describe().deadLetters[0]?.item, retry: true }).found).toBe(true);
+  // A larger result is refused, which costs no attempt.
+  const item = world.take(1, { maxAttempts: 1 });
+  expect(() => world.call(2, 'CompleteItem', { ...item, parts: [result(1024)] })).toThrow(withCode(ErrorCode.QUOTAEXCEEDED));
+  world.call(3, 'ReleaseItem', { ...item, error: 'refused' });
+  expect(world.describe()).toMatchObject({ dead: 0, delayed: 1, failedItems: [{ error: expect.stringContaining('no space') as string }] });
+  expect(world.take(2, { timeoutMs: 30_000, waitMs: 11_000 }).attempt).toBe(1);
 });
 
 test.each([

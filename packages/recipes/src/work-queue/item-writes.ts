@@ -14,7 +14,7 @@ import {
 import { CONFLICT_CODES, type Participant } from '../participant';
 import type { Failure } from '../ports';
 import { check, fail, type Task } from '../task';
-import { DELAY_MS_MAX, failAttempt, handBack, recordOf } from './attempts';
+import { DELAY_MS_MAX, failAttempt, handBack, postpone, recordOf } from './attempts';
 import { heldItem, isReserveLow } from './take-item';
 
 const SMALL_RESULT_BYTES = 1024;
@@ -83,7 +83,17 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
     if (sessionId !== undefined) worker.closeSession(sessionId);
     return { zxid: response.zxid };
   }
+  const isPressure = response.code === ErrorCode.THROTTLEDOP && worker.deps.ports.engine.diagnosis.isRefusingData();
+  // That refusal is local, so this replica may not have applied the claim yet.
+  if (isPressure) yield* worker.call({ type: 'sync', path }, [], { isExempt: true, isOwn: true });
   const isHeld = claimed.every((each) => worker.peek(each.path)?.mzxid === token) && worker.peek(entry)?.czxid === Number(czxid);
+  if (isHeld && (isPressure || response.code === ErrorCode.QUOTAEXCEEDED)) {
+    // The job is not at fault, so it must not become a dead letter. A worker that retried the call would not reach the other items.
+    const message = `there is no space for the completion's operations: ${response.message || 'they would exceed a hard quota'}`;
+    const attempt = recordOf(worker, path, name);
+    if (attempt?.mzxid === token) yield* postpone(worker, path, attempt, message);
+    fail({ code: ErrorCode.QUOTAEXCEEDED, message, operation: failed });
+  }
   if (isHeld || !CONFLICT_CODES.includes(response.code)) fail({ ...response, operation: failed });
   return fail({ code: ErrorCode.LOCKEXPIRED, message: `the item ${name} is no longer held with this ID and token` });
 }
@@ -91,6 +101,7 @@ export function* completeItem(worker: Participant, request: RecipeRequest<'Compl
 export function* releaseItem(worker: Participant, request: RecipeRequest<'ReleaseItem'>): Task<object> {
   const { path, token, retryDelayMs, maxRetryDelayMs } = request;
   check(Math.min(retryDelayMs ?? 0, maxRetryDelayMs ?? 0) >= 0, 'retry_delay_ms and max_retry_delay_ms must not be negative');
+  check(token !== 0 || request.error === '', 'a failure needs the token from TakeItem; omit error to hand the item back');
   const { engine } = worker.deps.ports;
   const { taken } = queueLayout(path);
   yield* worker.consumeId();

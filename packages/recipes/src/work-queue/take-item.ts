@@ -16,7 +16,7 @@ import {
 import type { Index, LiveIndex } from '../live-index';
 import { CONFLICT_CODES, LOST, type Participant } from '../participant';
 import { check, fail, type Task } from '../task';
-import { failAttempt, isLastAttempt, recordOf, type AttemptRecord } from './attempts';
+import { CRASHED, failAttempt, isLastAttempt, recordOf, type AttemptRecord } from './attempts';
 
 type Request = RecipeRequest<'TakeItem'>;
 type Response = Encodable<RecipeResponse<'TakeItem'>>;
@@ -28,7 +28,6 @@ const SKIP_MAX = 64;
 /** This many workers and attempt records of a queue are admitted even if the reserve for coordination is used up. */
 const ALWAYS_ADMITTED = 1_000;
 const TIMED_OUT = 'the processing timeout has passed';
-const CRASHED = "the attempt ended without a result, for example because the worker's session expired";
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -130,7 +129,8 @@ function* claim(worker: Participant, { path, acl, maxAttempts, processingTimeout
   const [record, stored] = [recordOf(worker, path, name), worker.peek(recordPath)];
   const data = encodeAttempts({
     count: (record?.count ?? 0) + 1,
-    error: record?.error ?? '',
+    error: record?.isOpen === true ? CRASHED : (record?.error ?? ''),
+    isOpen: true,
     maxAttempts,
     processingMs: processingTimeoutMs,
   });

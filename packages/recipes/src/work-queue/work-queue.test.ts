@@ -233,7 +233,7 @@ test.each([
   ['TakeItem', { waitMs: -1 }, 'must not be negative'],
   ['TakeItem', { maxAttempts: -1 }, 'must not be negative'],
   ['DescribeQueue', { limit: 1_001 }, 'limit must be'],
-  ['RemoveDeadLetter', { item: '../line' }, 'item must be'],
+  ['ReleaseItem', { error: 'failed' }, 'a failure needs the token'],
   ['CompleteItem', { token: 5, item: '../line' }, 'token and item must be'],
 ] as const)('%s refuses %j', (method, fields, message) => {
   expect(() => world.call(1, method, { path, id: world.newId(), ...fields })).toThrow(message);

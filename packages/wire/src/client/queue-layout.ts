@@ -33,7 +33,9 @@ export interface Attempts {
   readonly delayMs: number;
   /** The error of the last failed attempt. */
   readonly error: string;
-  /** The limits of an attempt that has no recorded outcome, or 0. The processing time is counted like the backoff. */
+  /** True until the outcome of the latest attempt is recorded. */
+  readonly isOpen: boolean;
+  /** The limits of an open attempt, or 0. The processing time is counted like the backoff. */
   readonly maxAttempts: number;
   readonly processingMs: number;
 }
@@ -50,13 +52,14 @@ export function encodeAttempts(attempts: Partial<Attempts>): Uint8Array {
 export function decodeAttempts(data: Uint8Array | undefined): Attempts {
   const natural = (value: unknown): number => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0);
   try {
-    const { count, delayMs, error, maxAttempts, processingMs } = JSON.parse(
+    const { count, delayMs, error, isOpen, maxAttempts, processingMs } = JSON.parse(
       (data && decodeUtf8(data.subarray(0, ATTEMPTS_BYTES_MAX))) ?? '{}',
     ) as Record<string, unknown>;
     return {
       count: Math.min(natural(count), 2 ** 30),
       delayMs: natural(delayMs),
       error: typeof error === 'string' ? error : '',
+      isOpen: isOpen === true,
       maxAttempts: natural(maxAttempts),
       processingMs: natural(processingMs),
     };

@@ -256,6 +256,7 @@ export class FakeEngine implements EngineApi {
     ephemeralsOf: () => [],
     read: () => null,
     itemOrder: () => undefined,
+    isRefusingData: () => false,
     reserveUsedShare: () => 0,
     dataPrefix: () => new Uint8Array(0),
     clusterTimeMs: () => 0,

@@ -206,7 +206,12 @@ class Queue:
             try:
                 with QueueItem(claim) as item:
                     item.check()
-                    handle(item)
+                    try:
+                        handle(item)
+                    except SystemExit as error:
+                        # Handed back, an item whose handler exits would stop one worker after another.
+                        item.fail(repr(error))
+                        raise
             except (KeyboardInterrupt, SystemExit) as interruption:
                 stops.append(interruption)
             except Exception as error:

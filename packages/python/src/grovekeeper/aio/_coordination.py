@@ -205,7 +205,12 @@ class Queue:
             try:
                 async with QueueItem(claim) as item:
                     item.check()
-                    await handle(item)
+                    try:
+                        await handle(item)
+                    except SystemExit as error:
+                        # Handed back, an item whose handler exits would stop one worker after another.
+                        await item.fail(repr(error))
+                        raise
             except (KeyboardInterrupt, SystemExit) as interruption:
                 stops.append(interruption)
             except Exception as error:
