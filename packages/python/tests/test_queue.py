@@ -145,7 +145,6 @@ def test_a_close_hands_back_a_claim_whose_response_has_not_arrived(client: Clien
         ({"handler": None}, TypeError),
         ({"on_error": asyncio.sleep}, TypeError),
     ],
-    ids=str,
 )
 def test_work_rejects_invalid_arguments(queue: Queue, options: dict[str, Any], error: type[Exception]) -> None:
     options = {"handler": print} | options
