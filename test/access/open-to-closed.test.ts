@@ -79,7 +79,7 @@ test('after `grove access close`, only policy rules grant access', async () => {
   await expect(call('OpenSession', {})).rejects.toThrow('AUTHFAILED');
   await expect(call('GetData', { path: '/billing' }, { ...app, credential: 'app:guess' })).rejects.toThrow('invalid user name or password');
   await expect(call('GetData', { path: '/billing/keys/k' }, app)).rejects.toThrow('NOAUTH');
-  await expect(call('DiagnosticsService/ListSessions', {}, app)).rejects.toThrow('NOAUTH');
+  await expect(call('DiagnosticsService/Examine', {}, app)).rejects.toThrow('NOAUTH');
   await call('RecipeService/Hold', { path: '/billing/lock', id: 'b'.repeat(32) }, app);
   const { out } = await anonymous('--auth', `password:${app.credential}`, 'ls', '-R', '/');
   expect(out).toContain('/billing/lock');

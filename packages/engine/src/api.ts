@@ -18,6 +18,7 @@ import type {
   UnaryKind,
 } from '@grove/wire';
 import type { Inspection } from './administration/inspection';
+import type { Tenant } from './administration/tenant';
 import type { BackupFeedApi } from './backup-feed-api';
 import type { DataDirProgress, PeerEvents, QueryView, Refusal } from './ports';
 
@@ -341,17 +342,18 @@ export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret'
 export interface DiagnosisApi {
   /**
    * Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is the call's name in the audit
-   * log.
+   * log. A caller that is no superuser may list sessions and traffic as a `tenant`, and may terminate `targetSessionId` if it owns that.
    */
   authorize(
     call: DiagnosisCaller,
     operation: string,
-    done: (refusal: { readonly code: number; readonly message: string } | null) => void,
+    done: (refusal: { readonly code: number; readonly message: string } | null, tenant?: Tenant) => void,
+    targetSessionId?: number,
   ): void;
   /** Returns one page of sessions. */
-  sessions(query: ListSessionsRequest): SessionsPage;
+  sessions(query: ListSessionsRequest, tenant?: Tenant): SessionsPage;
   /** Returns the `limit` clients and paths with the most traffic on this replica. A limit of 0 selects the default. */
-  traffic(limit: number): Traffic;
+  traffic(limit: number, tenant?: Tenant): Traffic;
   /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
   caughtUpMembers(): readonly ReplicaId[];
   /** Returns all quotas and their usage. */

@@ -13,6 +13,7 @@ export { LogReplay } from './log/log-replay';
 export { beginRecoveredCluster, readDataDir, savedStateLoader, stateMarksOf } from './startup/new-cluster';
 export type { RescuedState, RescuedDataDir, StateMarks } from './startup/new-cluster';
 export { bookmarkIntervalMs } from './watches/watch-call';
+export type { Tenant } from './administration/tenant';
 export type { Inspection } from './administration/inspection';
 export type { AuditedOperation, ItemOrder, ItemRef, Principal } from '@grove/tree';
 export { CREATED_PARENTS_MAX } from '@grove/tree';

@@ -20,7 +20,7 @@ export interface ReplicaCalls {
   /** Runs the replica's health checks. */
   examine(options?: MembershipOptions): Promise<Examination>;
   /** Lists the cluster's sessions, with connection details for the sessions that are connected to the replica. */
-  listSessions(filter?: SessionsFilter, options?: MembershipOptions): Promise<readonly SessionDetails[]>;
+  listSessions(filter?: SessionsFilter, options?: MembershipOptions, onPartial?: () => void): Promise<readonly SessionDetails[]>;
   /** Lists the replica's busiest clients and paths. */
   listTraffic(limit?: number, options?: MembershipOptions): Promise<Traffic>;
   /** Reports a successful scheduled backup to the replica. */
@@ -39,11 +39,12 @@ export function callsTo(to: Destination): ReplicaCalls {
   return {
     status: (options) => adminCall(to, 'Status', {}, options),
     examine: (options) => adminCall(to, 'Examine', {}, options),
-    listSessions: async (filter = {}, options) => {
+    listSessions: async (filter = {}, options, onPartial) => {
       checkOptions(filter, sessionsFilterTypes);
       const found: SessionDetails[] = [];
       for (let afterSessionId = 0; ;) {
         const page = await adminCall(to, 'ListSessions', { ...filter, afterSessionId }, options);
+        if (page.partial === true) onPartial?.();
         found.push(...page.sessions);
         if (page.nextAfter <= afterSessionId) return found;
         afterSessionId = page.nextAfter;
@@ -90,7 +91,8 @@ export function examine(endpoint: string, options: MembershipOptions = {}): Prom
 
 /**
  * Lists the cluster's sessions, with connection details for the sessions that are connected to `endpoint`. `timeoutMs` (default: 5,000)
- * applies to each page of results. Throws the same errors as {@link examine}.
+ * applies to each page of results. A caller that is no superuser gets only the sessions of its own identity. An anonymous one gets the
+ * errors of {@link examine}.
  */
 export function listSessions(
   endpoint: string,
@@ -102,7 +104,7 @@ export function listSessions(
 
 /**
  * Lists the busiest clients and paths on a replica over the last 30 to 60 seconds, up to `limit` (default: 20) of each.
- * Throws the same errors as {@link examine}.
+ * Access is as for {@link listSessions}.
  */
 export function listTraffic(endpoint: string, limit = 20, options: MembershipOptions = {}): Promise<Traffic> {
   return callsTo(endpoint).listTraffic(limit, options);

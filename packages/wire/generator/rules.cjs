@@ -38,7 +38,15 @@ exports.required = [
 
 /** The fields that the TypeScript API documents as absent, rather than zero, false, empty or null. */
 exports.sparse = [
-  ...['GetDataResponse.noData', 'Child.noData', 'SubtreeNode.noData', 'SubtreeNode.unreadable', '*.nextPageToken', '*.clientName'],
+  ...[
+    'GetDataResponse.noData',
+    'Child.noData',
+    'SubtreeNode.noData',
+    'SubtreeNode.unreadable',
+    '*.nextPageToken',
+    '*.clientName',
+    '*.partial',
+  ],
   ...['DeleteResponse.deleted', 'GetChildrenResponse.entries', 'SessionDetails.identities', 'ListTrafficResponse.identities'],
   ...fieldsOf('WatchEvent', 'cursor', 'data', 'stat', 'previousData', 'dataAbsent', 'previousDataAbsent', 'noData', 'noPreviousData'),
   ...fieldsOf('WatchResponse', 'clearPrefixes', 'consistent', 'clusterId'),

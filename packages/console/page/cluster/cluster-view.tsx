@@ -29,7 +29,7 @@ export function ClusterView(): JSX.Element {
       </h1>
       {findings.every(({ severity }) => severity === 'note') && <HealthyNextStep cluster={cluster} />}
       {findings.length > 0 && <FindingList findings={findings} />}
-      {isRefused ? <SuperuserNote subject="resource usage and traffic" /> : <Charts activity={activity} nowMs={atMs} />}
+      {isRefused ? <SuperuserNote subject="resource usage, and the traffic of all clients" /> : <Charts activity={activity} nowMs={atMs} />}
       <section>
         <h2>Replicas</h2>
         <MemberTable poll={poll} />
@@ -39,7 +39,7 @@ export function ClusterView(): JSX.Element {
           </p>
         )}
       </section>
-      {!isRefused && (
+      {(!isRefused || rates !== null) && (
         <section>
           <h2>Busiest clients and paths in the last minute</h2>
           <Busiest rates={rates} />

@@ -17,7 +17,7 @@ export function CloseSessionDialog({ session, onClose }: { readonly session: Kno
       perform={async () => ((await closeSession(sessionId, closing)) ? null : 'This session has already ended.')}
       denied={
         <>
-          Only a superuser can close a session. Start the console with a superuser's credentials:{' '}
+          Only a superuser can close a session of another identity. Start the console with a superuser's credentials:{' '}
           <code>grove --auth digest:USER:PASSWORD console</code>
         </>
       }

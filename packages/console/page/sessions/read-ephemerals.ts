@@ -23,6 +23,7 @@ export async function readEphemerals(root: string, signal: AbortSignal): Promise
       paths.push(...session.paths);
       isCut ||= session.ephemerals > session.paths.length;
     }
+    isCut ||= response.partial === true;
     afterSessionId = response.nextAfter;
     if (afterSessionId === 0) break;
   }

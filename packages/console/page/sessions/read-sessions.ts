@@ -13,6 +13,8 @@ export interface SessionsRead {
   readonly hasAll: boolean;
   /** True if at least one replica responded. */
   readonly hasResponse: boolean;
+  /** True if the caller sees only the sessions of its own identity. */
+  readonly isPartial: boolean;
 }
 
 export interface SessionsFilter {
@@ -32,6 +34,7 @@ export async function readSessions(
   const missing: SessionsRead['missing'][number][] = [];
   let hasResponse = false;
   let hasAll = false;
+  let isPartial = false;
   let cursors = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: 0 }));
   while (cursors.length > 0 && !signal.aborted) {
     const responses = await Promise.all(
@@ -46,10 +49,11 @@ export async function readSessions(
         continue;
       }
       hasResponse = true;
+      isPartial ||= answer.partial === true;
       for (const session of answer.sessions) addSession(sessions, { ...session, paths: session.paths.slice(0, pathsKept) }, replica);
       if (answer.nextAfter === 0) hasAll = true;
       else cursors.push({ replica, afterSessionId: answer.nextAfter });
     }
-    if (!signal.aborted) onProgress({ sessions, missing, isComplete: cursors.length === 0, hasAll, hasResponse });
+    if (!signal.aborted) onProgress({ sessions, missing, isComplete: cursors.length === 0, hasAll, hasResponse, isPartial });
   }
 }

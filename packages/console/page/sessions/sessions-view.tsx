@@ -44,6 +44,7 @@ export function SessionsView({ subpath }: { readonly subpath: string }): JSX.Ele
         <output class="faint">{countText(sessions.length, read, search)}</output>
       </form>
       <ErrorNote error={error} />
+      {read?.isPartial === true && <SuperuserNote subject="the sessions of other identities" />}
       {read !== null && <Missing missing={read.missing} />}
       <div class={`with-details ${opened === 0 ? '' : 'has-details'}`}>
         {sessions.length > 0 && <SessionTable sessions={sessions} order={order} onOrder={setOrder} opened={opened} />}

@@ -21,9 +21,12 @@ import type { DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
 import type { Context } from '../context';
 import type { EngineOptions } from '../options';
+import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import { caughtUpMembers } from './inspection';
 import { listSessions } from './session-list';
+import { isAuthenticated, ownsIdentity, ownsSession, seesPath, type Tenant } from './tenant';
 
+const TENANT_OPERATIONS = ['listSessions', 'listTraffic', 'terminateSession'];
 const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: CauseMessage.SUPERUSER_REQUIRED };
 
 const NO_TRAFFIC: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
@@ -42,7 +45,8 @@ export class Diagnosis implements DiagnosisApi {
   authorize(
     call: DiagnosisCaller,
     operation: string,
-    done: (refusal: { readonly code: number; readonly message: string } | null) => void,
+    done: (refusal: { readonly code: number; readonly message: string } | null, tenant?: Tenant) => void,
+    targetSessionId = 0,
   ): void {
     const context = this.context();
     const hasSuperuser = this.options.superuserDigest !== '' || this.options.superuserX509 !== '';
@@ -61,23 +65,44 @@ export class Diagnosis implements DiagnosisApi {
         const sessionId = tree.sessionSecretMatches(call.sessionId, sha256(call.sessionSecret)) ? call.sessionId : 0;
         const caller = { sessionId, identities: authResult.identities };
         const principal = tree.callers.principalOf(caller);
-        const isAllowed = principal.isSuperuser && authenticator.expiryReasonOf(principal) === null;
-        // Audit every denied operation. Audit a permitted operation only if it changes state.
-        if (!isAllowed || ['transferLeadership', 'terminateSession', 'recordBackup'].includes(operation))
-          authenticator.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
-        done(isAllowed ? null : NO_SUPERUSER);
+        const decide = (isAllowed: boolean, tenant?: Tenant): void => {
+          // Audit every denied operation. Audit a permitted operation only if it changes state.
+          if (!isAllowed || ['transferLeadership', 'terminateSession', 'recordBackup'].includes(operation))
+            authenticator.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
+          done(isAllowed ? null : NO_SUPERUSER, tenant);
+        };
+        const identities = withSessionIdentities(tree, caller);
+        const isTenant = TENANT_OPERATIONS.includes(operation) && principal.isAdmitted && isAuthenticated(identityName(identities));
+        if (authenticator.expiryReasonOf(principal) !== null) return decide(false);
+        if (principal.isSuperuser || !isTenant) return decide(principal.isSuperuser);
+        const overRate = context.fairness.rateRefusal(identities);
+        if (overRate !== null) return done({ code: ErrorCode.THROTTLEDOP, message: overRate });
+        if (operation !== 'terminateSession') return decide(true, caller);
+        // This replica may not know the session's latest login yet.
+        context.unary.catchUp(() => {
+          if (context.tree.session(targetSessionId) !== undefined) decide(ownsSession(context.tree, caller, targetSessionId));
+          else done({ code: ErrorCode.SESSIONEXPIRED, message: `session ${targetSessionId} does not exist` });
+        });
       });
     }
   }
 
-  sessions(query: ListSessionsRequest): SessionsPage {
+  sessions(query: ListSessionsRequest, tenant?: Tenant): SessionsPage {
     const context = this.context();
-    return context === null ? { sessions: [], nextAfter: 0 } : listSessions(context, query);
+    return context === null
+      ? { sessions: [], nextAfter: 0 }
+      : { ...listSessions(context, query, tenant), ...(tenant && { partial: true }) };
   }
 
-  traffic(limit: number): Traffic {
+  traffic(limit: number, tenant?: Tenant): Traffic {
     const context = this.context();
-    return context?.trafficSampler.report(limit, context.sessionCounts) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
+    if (context === null) return { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
+    const { tree } = context;
+    const filter = tenant && {
+      identity: (name: string) => ownsIdentity(tree, tenant, name),
+      path: (path: string) => seesPath(tree, tenant, path),
+    };
+    return context.trafficSampler.report(limit, context.sessionCounts, filter);
   }
 
   caughtUpMembers(): readonly ReplicaId[] {

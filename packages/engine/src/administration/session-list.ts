@@ -1,6 +1,7 @@
 import { redactSessionNames, type SessionView, type Tree } from '@grove/tree';
 import type { SessionDetails, SessionsPage, ListSessionsRequest } from '@grove/wire';
 import type { Context } from '../context';
+import { ownsSession, type Tenant } from './tenant';
 
 /** Maximum sessions per page. Building a page of this size takes a few milliseconds. */
 const LISTED_MAX = 250;
@@ -15,7 +16,7 @@ const SEEN_EPHEMERALS_MAX = 10_000;
 const LISTED_PATHS_MAX = 1_000;
 
 /** Returns one page of sessions for diagnostics. `nextAfter` is the cursor for the next page. */
-export function listSessions(context: Context, query: ListSessionsRequest): SessionsPage {
+export function listSessions(context: Context, query: ListSessionsRequest, tenant?: Tenant): SessionsPage {
   const { tree } = context;
   const limit = query.limit > 0 ? Math.min(query.limit, LISTED_MAX) : LISTED_MAX;
   const ids = query.sessionId === 0 ? idsAfter(tree, query.afterSessionId, SEEN_SESSIONS_MAX) : [query.sessionId];
@@ -24,7 +25,7 @@ export function listSessions(context: Context, query: ListSessionsRequest): Sess
   let paths = 0;
   for (const [at, id] of ids.entries()) {
     const session = tree.session(id);
-    if (session === undefined) continue;
+    if (session === undefined || (tenant !== undefined && !ownsSession(tree, tenant, id))) continue;
     const owned = tree.ephemeralsOf(id, query.owningBelow, PATHS_MAX);
     ephemerals += session.ephemeralCount;
     if (owned.count > 0 || query.owningBelow === '') {

@@ -440,6 +440,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       request.operationEnd,
       this.sessionId,
       this.caller,
+      this.identity,
     );
     if (request.operationField === OperationField.getSubtree) {
       // The previous page may have been read on another replica.

@@ -38,9 +38,10 @@ export class HeavyHitters {
   }
 
   /** Returns the names with the highest combined counts across `parts`. */
-  static top(parts: readonly HeavyHitters[], limit: number): TrafficShare[] {
+  static top(parts: readonly HeavyHitters[], limit: number, includes: (name: string) => boolean = () => true): TrafficShare[] {
     const names = new Set(parts.flatMap(({ counts }) => [...counts.keys()]));
     return [...names]
+      .filter(includes)
       .map((name) => shareOf(name, parts))
       .sort((one, other) => other.reads + other.writes - one.reads - one.writes)
       .slice(0, limit);

@@ -15,14 +15,22 @@ const PERIOD_MS = 30_000;
 export const REPORT_LIMIT_MAX = 100;
 const LIMITED_IDENTITIES_MAX = 1_000;
 
+/** Selects what a caller may see. */
+interface TrafficFilter {
+  identity(name: string): boolean;
+  path(path: string): boolean;
+}
+
 class Period {
   readonly clients = new HeavyHitters();
+  /** The same by `IDENTITY\nADDRESS`, because several identities can share a connection. */
+  readonly clientsByIdentity = new HeavyHitters();
   readonly paths = new HeavyHitters();
   /** The requests of each identity that were delayed or rejected. */
   readonly limited = new Map<string, { delayed: number; rejected: number }>();
   reads = 0;
   writes = 0;
-  bytes = 0;
+  requestBytes = 0;
 
   constructor(readonly startMs: number) {}
 }
@@ -49,9 +57,9 @@ export class TrafficSampler {
   }
 
   /** Counts a request. The operation is buffer[start, end), including its tag. */
-  count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
+  count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined, identity = ''): void {
     this.left -= 1;
-    if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
+    if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller, identity);
   }
 
   /** Counts a request that was delayed or rejected because of its identity's limits. */
@@ -62,17 +70,24 @@ export class TrafficSampler {
   }
 
   /** Returns the `limit` clients, paths and identities with the most requests. If `limit` is 0, the default of 20 is used. */
-  report(limit: number, sessions?: Pick<SessionCounts, 'names' | 'sessionsOf'>): Traffic {
+  report(limit: number, sessions?: Pick<SessionCounts, 'names' | 'sessionsOf'>, filter?: TrafficFilter): Traffic {
     this.rotatePeriod();
     const { now, before } = this;
     const maxEntries = Math.min(limit > 0 ? limit : 20, REPORT_LIMIT_MAX);
     const periods = before === null ? [now] : [before, now];
-    const top = (kind: 'clients' | 'paths'): TrafficShare[] =>
+    const top = (kind: 'clients' | 'clientsByIdentity' | 'paths', count: number, includes?: (name: string) => boolean): TrafficShare[] =>
       HeavyHitters.top(
         periods.map((period) => period[kind]),
-        maxEntries,
+        count,
+        includes,
       );
-    const sum = (kind: 'reads' | 'writes' | 'bytes'): number => periods.reduce((all, period) => all + period[kind], 0);
+    const own =
+      filter &&
+      top('clientsByIdentity', Infinity, (name) => filter.identity(name.slice(0, name.lastIndexOf('\n')))).map((share) => ({
+        ...share,
+        name: share.name.slice(share.name.lastIndexOf('\n') + 1),
+      }));
+    const sum = (kind: 'reads' | 'writes' | 'requestBytes'): number => (own ?? periods).reduce((all, each) => all + each[kind], 0);
     const usageOf = (name: string): IdentityUsage => {
       const count = (outcome: 'delayed' | 'rejected'): number =>
         periods.reduce((all, { limited }) => all + (limited.get(name)?.[outcome] ?? 0), 0);
@@ -81,19 +96,29 @@ export class TrafficSampler {
     const names = new Set([...(sessions?.names() ?? []), ...periods.flatMap(({ limited }) => [...limited.keys()])]);
     names.delete('');
     const identities = [...names]
+      .filter((name) => filter?.identity(name) ?? true)
       .map(usageOf)
       .sort((one, other) => other.delayed + other.rejected - one.delayed - one.rejected || other.sessions - one.sessions)
       .slice(0, maxEntries);
     return {
       periodMs: Math.max(1, Math.round(this.clock.nowMs() - (before ?? now).startMs)),
-      clients: top('clients'),
-      paths: top('paths'),
+      clients: own?.slice(0, maxEntries) ?? top('clients', maxEntries),
+      paths: top('paths', maxEntries, (path) => filter?.path(path) ?? true),
+      ...(filter && { partial: true }),
       identities,
-      total: { name: '', reads: sum('reads'), writes: sum('writes'), requestBytes: sum('bytes'), error: 0, sessionIds: [] },
+      total: { name: '', reads: sum('reads'), writes: sum('writes'), requestBytes: sum('requestBytes'), error: 0, sessionIds: [] },
     };
   }
 
-  private sample(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
+  private sample(
+    field: number,
+    buffer: Uint8Array,
+    start: number,
+    end: number,
+    sessionId: number,
+    caller: Caller | undefined,
+    identity: string,
+  ): void {
     const times = this.sampleWeight;
     const bytes = (end - start) * times;
     const writes = isWrite(field);
@@ -101,8 +126,9 @@ export class TrafficSampler {
     const { now } = this;
     if (writes) now.writes += times;
     else now.reads += times;
-    now.bytes += bytes;
+    now.requestBytes += bytes;
     now.clients.add(caller?.address ?? '', writes, times, bytes, sessionId, caller?.name);
+    now.clientsByIdentity.add(`${identity}\n${caller?.address ?? ''}`, writes, times, bytes, sessionId, caller?.name);
     const path = pathOfOperation(field, buffer, start, end);
     if (path !== '') now.paths.add(truncatePath(path), writes, times, bytes, 0);
     this.adjustInterval(times);

@@ -166,7 +166,7 @@ export class UnaryCalls {
     fail: Fail,
   ): void {
     const { context } = this;
-    context.trafficSampler.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller);
+    context.trafficSampler.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller, share.name);
     if (isWrite(field) && field !== OperationField.close && field !== OperationField.addAuth) {
       const slots = slotsOf(call.operation.length);
       share.addInFlight(slots);

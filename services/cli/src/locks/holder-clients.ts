@@ -10,7 +10,7 @@ export type HolderClient = Pick<KnownSession, 'address' | 'clientName'>;
 /** Caches the client addresses and names of a lock's holders and waiters. Queries the replicas only when a new session appears. */
 export class HolderClients {
   private known: ReadonlyMap<number, HolderClient> = new Map();
-  /** True if sessions cannot be listed, for example because the caller is not the superuser. */
+  /** True if sessions cannot be listed, for example because the caller is anonymous. */
   private isUnavailable = false;
 
   constructor(
@@ -23,10 +23,12 @@ export class HolderClients {
     const isNew = queue.some(({ sessionId }) => sessionId !== null && !this.known.has(sessionId));
     if (!isNew || this.isUnavailable) return this.known;
     try {
-      const probed = await probeAllReplicas(this.context);
+      const probed = await probeAllReplicas(this.context, 'status');
       const { sessions, missing } = await knownSessions(this.context, probed, { owningBelow: fullPath(this.context, this.path) });
       this.isUnavailable = missing.length === probed.length;
-      this.known = new Map(sessions.map((session) => [session.sessionId, session]));
+      // The sessions of other identities may be hidden, which must not cause a query each time.
+      const hidden = queue.flatMap(({ sessionId }) => (sessionId === null ? [] : [[sessionId, { address: '' }] as const]));
+      this.known = new Map<number, HolderClient>([...hidden, ...sessions.map((session) => [session.sessionId, session] as const)]);
     } catch {
       this.isUnavailable = true;
     }

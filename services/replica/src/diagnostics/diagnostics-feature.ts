@@ -28,9 +28,9 @@ export class DiagnosticsFeature implements ReplicaFeature {
     clients.addRoutes('grove.v1.DiagnosticsService', {
       ...routes({
         ListSessions: ({ call, ...query }, reply, caller) =>
-          whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () => reply.send(diagnosis.sessions(query))),
+          whenPermitted(engine, { ...call, caller }, 'listSessions', reply, (tenant) => reply.send(diagnosis.sessions(query, tenant))),
         ListTraffic: ({ call, limit }, reply, caller) =>
-          whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () => reply.send(diagnosis.traffic(limit))),
+          whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, (tenant) => reply.send(diagnosis.traffic(limit, tenant))),
         Examine: ({ call }, reply, caller) =>
           whenPermitted(engine, { ...call, caller }, 'examine', reply, () => {
             collector

@@ -20,6 +20,6 @@ export function terminateSessionHandler(engine: EngineApi): Handler<'TerminateSe
           ).unref();
       });
     if (sessionId < 1) reply.failed({ code: ErrorCode.BADARGUMENTS, message: 'session_id must be positive' });
-    else whenPermitted(engine, { ...call, caller }, 'terminateSession', reply, () => attempt(true));
+    else whenPermitted(engine, { ...call, caller }, 'terminateSession', reply, () => attempt(true), sessionId);
   };
 }

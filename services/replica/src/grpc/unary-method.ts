@@ -1,4 +1,4 @@
-import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult } from '@grove/engine';
+import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult, Tenant } from '@grove/engine';
 import type { Metrics } from '../telemetry';
 import {
   ErrorCode,
@@ -71,11 +71,20 @@ export function refuse(reply: UnaryReply, { code, message, retryAfterMs }: Refus
 }
 
 /** Authorizes the caller for an administrative operation. Runs `callback` if it is permitted, and fails the call otherwise. */
-export function whenPermitted(engine: EngineApi, call: DiagnosisCaller, operation: string, reply: UnaryReply, callback: () => void): void {
-  engine.diagnosis.authorize(call, operation, (refusal) => {
-    if (refusal === null) callback();
-    else reply.failed({ code: refusal.code, message: refusal.message });
-  });
+export function whenPermitted(
+  engine: EngineApi,
+  call: DiagnosisCaller,
+  operation: string,
+  reply: UnaryReply,
+  callback: (tenant?: Tenant) => void,
+  targetSessionId?: number,
+): void {
+  engine.diagnosis.authorize(
+    call,
+    operation,
+    (refusal, tenant) => (refusal === null ? callback(tenant) : reply.failed({ code: refusal.code, message: refusal.message })),
+    targetSessionId,
+  );
 }
 
 /** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */

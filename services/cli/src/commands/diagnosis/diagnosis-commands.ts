@@ -20,6 +20,9 @@ const superuserHelp = `
 If the cluster has a superuser, this command requires the superuser's credentials (--auth digest:USER:PASSWORD)
 or client certificate.`;
 
+const ownViewHelp = `
+If the cluster has a superuser, other callers must authenticate, and see only their own identity's part.`;
+
 const checkHelp = `
 Queries all replicas in parallel, with a timeout of 2 seconds each. One reachable replica is enough, because it
 relays the queries to the other members. Works without a leader and with unresponsive replicas.
@@ -60,7 +63,7 @@ Columns:
 
 To end a session, run \`grove session close ID\`. To stop its client instead, take the process ID from its name,
 or find the process with \`ss -tnp | grep PORT\` on the client's host.
-${superuserHelp}
+${ownViewHelp}
 
 Examples:
   grove sessions                    list all sessions
@@ -78,7 +81,7 @@ Clients that still have a valid credential log in again, so change a leaked pass
 
 Warning for --force: ${FENCING_WARNING}
 
-If the cluster has a superuser or an access policy, you must authenticate as a superuser (--auth).
+If the cluster has a superuser or an access policy, you must be a superuser, or have the session's identity.
 
 Exit codes: 0 closed; 1 no such session, permission denied, or no leader.
 
@@ -95,7 +98,7 @@ Columns:
   SESSIONS    a client's session IDs (see \`grove sessions\`), or the number of an identity's sessions
   DELAYED/S   requests that waited for the identity's window or rate limit
   REJECTED/S  requests and new sessions that exceeded a limit
-${superuserHelp}
+${ownViewHelp}
 
 Examples:
   grove top                         show the 10 busiest clients and paths

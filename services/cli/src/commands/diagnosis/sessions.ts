@@ -31,14 +31,15 @@ export async function sessions(context: Context, path: string | undefined, { use
 }
 
 export async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
-  const probed = await probeAllReplicas(context);
-  requireSuperuser(context, probed);
+  const probed = await probeAllReplicas(context, 'status');
   const known = await sessionsInChroot(context, probed, path);
   if (known.missing.length === probed.length) {
+    requireSuperuser(context, known.missing);
     throw new CliError(
-      `could not list sessions from any replica: ${probed.map((each) => `${replicaLabel(each)} (${each.silence?.reason ?? 'no response'})`).join(', ')}`,
+      `could not list sessions from any replica: ${known.missing.map((each) => `${replicaLabel(each)} (${each.silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }
+  if (known.isPartial) context.terminal.note('grove: you are not a superuser, so this covers only the sessions of your own identity');
   return known;
 }
 
@@ -55,7 +56,8 @@ async function sessionsInChroot(context: Context, probed: readonly ProbedReplica
       const { ephemerals = 0, paths = [] } = owners.get(session.sessionId) ?? {};
       return { ...session, ephemerals, paths: paths.flatMap((each) => pathInChroot(context, each) ?? []) };
     }),
-    missing: [...new Set([...listed.missing, ...owning.missing])],
+    missing: [...new Map([...listed.missing, ...owning.missing].map((each) => [replicaLabel(each), each])).values()],
+    isPartial: listed.isPartial,
   };
 }
 

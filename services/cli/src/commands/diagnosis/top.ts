@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Traffic } from '@grove/typescript';
-import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate } from '@grove/diagnosis';
+import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate, type ProbedReplica } from '@grove/diagnosis';
 import type { Context } from '../../client/context';
 import { CLIENT_NAME_HEADING, clientNameCell } from '../../diagnostics/client-name-column';
 import { probeFailureOf, probeOptions } from '../../diagnostics/probe';
@@ -109,30 +109,31 @@ function printSample(context: Context, { reports, missing }: Sample, count: numb
       terminal.out(table([['IDENTITY', 'SESSIONS', 'DELAYED/S', 'REJECTED/S'], ...identities.map(identity)]));
     }
   }
+  if (reports.some(({ traffic }) => traffic.partial === true))
+    terminal.note('grove: you are not a superuser, so this covers only the clients of your own identity, and the paths that you may read');
   for (const { label, reason } of missing) terminal.note(`grove: ${label}: ${reason}; its traffic is not included`);
 }
 
 async function collectTraffic(context: Context): Promise<Sample> {
-  const probed = await probeAllReplicas(context);
-  requireSuperuser(context, probed);
+  const probed = await probeAllReplicas(context, 'status');
   const reports: { replica: number | null; traffic: Traffic }[] = [];
-  const missing: { label: string; reason: string }[] = [];
+  const missing: ProbedReplica[] = [];
   await Promise.all(
     probed.map(async (each) => {
-      const { replica, examination, silence } = each;
-      const label = replicaLabel(each);
-      if (examination === null) {
-        missing.push({ label, reason: silence?.reason ?? 'no response' });
-        return;
-      }
       try {
-        reports.push({ replica, traffic: await callProbed(each, (calls) => calls.listTraffic(ROWS_PER_REPLICA, probeOptions(context))) });
+        if (each.status === null) missing.push(each);
+        else
+          reports.push({
+            replica: each.replica,
+            traffic: await callProbed(each, (calls) => calls.listTraffic(ROWS_PER_REPLICA, probeOptions(context))),
+          });
       } catch (error) {
-        missing.push({ label, reason: probeFailureOf(context, error).reason });
+        missing.push({ ...each, silence: probeFailureOf(context, error) });
       }
     }),
   );
-  return { reports, missing };
+  if (reports.length === 0) requireSuperuser(context, missing);
+  return { reports, missing: missing.map((each) => ({ label: replicaLabel(each), reason: each.silence?.reason ?? 'no response' })) };
 }
 
 const COLUMNS = ['READS/S', 'WRITES/S', 'KB/S'];

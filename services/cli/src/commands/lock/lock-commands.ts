@@ -77,7 +77,7 @@ Columns:
   SINCE        when the client joined the queue, by the cluster's clock
   TOKEN        the fencing token (GROVE_LOCK_TOKEN)
   SESSION      the session that owns the lock node
-  ADDRESS      the client's host:port; if the cluster has a superuser, shown only to the superuser (--auth)
+  ADDRESS      the client's host:port; if the cluster has a superuser, shown only to it and to the client's own identity
   CLIENT NAME  the name that the client chose, shown like ADDRESS; in a pipe, use "clientName" of --json
 
 Examples:

@@ -1,0 +1,81 @@
+/** Two teams share a cluster. Each sees and manages its own clients, and nothing of the other's. */
+import { connect, createPolicy, newUser } from '@grove/typescript';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
+import { GroveCluster } from '../cluster/grove-cluster';
+import { grove, groveAtTerminal, type CommandResult } from '../cluster/grove-command';
+import { superuser } from '../cluster/superuser';
+
+let cluster: GroveCluster;
+let billing: Recipes;
+let search: Recipes;
+const as = (team: string, ...args: string[]): Promise<CommandResult> =>
+  groveAtTerminal(cluster.endpoints(), '--auth', `password:${team}:secret`, ...args);
+
+beforeAll(async () => {
+  cluster = await GroveCluster.start({ name: 'own-part', flags: superuser.flags });
+  const endpoints = cluster.endpoints();
+  await using admin = await connect({ endpoints, auth: superuser.auth });
+  const teams = ['billing', 'search'];
+  await createPolicy(admin, {
+    anonymous: true,
+    users: await Promise.all(teams.map((name) => newUser(name, 'secret'))),
+    roles: [{ name: 'admin', members: ['x509:CN=admin'] }],
+    rules: teams.flatMap((team) =>
+      [`/${team}`, '/shared'].map((path) => ({ path, who: `user:${team}`, allow: ['read', 'write', 'create', 'delete'] as const })),
+    ),
+  });
+  const start = async (team: string): Promise<Recipes> => {
+    const client = await connectRecipes({
+      endpoints,
+      auth: [{ scheme: 'password', credential: `${team}:secret` }],
+      clientName: `${team}-worker`,
+    });
+    for (let n = 0; n < 50; n += 1) await client.client.put(`/${team}/hot`, '', { parents: true });
+    await admin.setQuota(`/${team}`, { countHard: 100 });
+    await client.lock(`/${team}/lock`);
+    await client.readLock('/shared/lock');
+    return client;
+  };
+  [billing, search] = [await start('billing'), await start('search')];
+}, 60_000);
+
+afterAll(async () => {
+  await Promise.all([billing.close(), search.close()]);
+  await cluster.close();
+});
+
+test.each([
+  ['sessions', /billing-worker.*\/billing\/lock/],
+  ['sessions /shared', /billing-worker/],
+  ['top', /billing-worker[^]*\/billing\/hot[^]*user:billing/],
+  ['holders /shared/lock', /billing-worker/],
+  ['quota list', /\/billing .* 100/],
+])('`grove %s` shows a team its own part', async (command, own) => {
+  for (const format of [[], ['--json']]) {
+    const { code, out, err } = await as('billing', ...command.split(' '), ...format);
+    expect([code, out + err]).toEqual([0, expect.not.stringContaining('search')]);
+    expect(out).toMatch(format.length === 0 ? own : /billing/);
+  }
+});
+
+test('the view says that it is partial, and an anonymous caller gets none', async () => {
+  for (const command of ['sessions', 'top']) {
+    expect((await as('billing', command)).err).toContain('only the');
+    expect(await grove(cluster.endpoints(), command)).toMatchObject({ code: 1, out: '' });
+    expect(await grove(cluster.endpoints(), command, '--auth', 'digest:billing:secret')).toMatchObject({ code: 1, out: '' });
+    const all = await groveAtTerminal(cluster.endpoints(), command, ...superuser.args);
+    expect([all.err, all.out]).toEqual(['', expect.stringContaining('search-worker')]);
+  }
+});
+
+test("a team closes its own session, but not another team's", async () => {
+  const [own, other] = [billing.client.sessionId, search.client.sessionId];
+  for (const force of [[], ['--force']])
+    expect(await as('billing', 'session', 'close', String(other), ...force)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('NOAUTH') as string,
+    });
+  expect(await as('billing', 'session', 'close', String(own))).toMatchObject({ code: 0, out: `closed session ${own}\n` });
+  expect((await as('billing', 'session', 'close', String(own))).err).toContain('does not exist');
+  expect((await as('search', 'sessions', '--json')).out).toContain(`"session": ${other}`);
+}, 60_000);
