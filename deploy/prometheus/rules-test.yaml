@@ -411,6 +411,27 @@ tests:
               summary: The p99 event loop lag of grove-1 is 250ms.
               description: "The lag is above 100 ms. It delays heartbeats and can trigger a leader election. Remedy: Check for CPU starvation, a CPU limit or a heap that is too small."
   # At time 0, the first certificate expires in 21 days and 10 minutes. The second expires in 1 day and 10 minutes, until it is renewed.
+  - name: one quota fills up, and another exceeds only its soft limit
+    interval: 1m
+    input_series:
+      - series: grove_quota_used{job="grove", instance="grove-0", quota="billing", resource="znodes"}
+        values: 80x5 95x10
+      - series: grove_quota_limit{job="grove", instance="grove-0", quota="billing", resource="znodes", kind="hard"}
+        values: 100x16
+      - series: grove_quota_used{job="grove", instance="grove-0", quota="search", resource="bytes"}
+        values: 500x16
+      - series: grove_quota_limit{job="grove", instance="grove-0", quota="search", resource="bytes", kind="soft"}
+        values: 100x16
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: GroveQuotaFilling
+      - eval_time: 12m
+        alertname: GroveQuotaFilling
+        exp_alerts:
+          - exp_labels: { severity: warning, job: grove, quota: billing, resource: znodes }
+            exp_annotations:
+              summary: The quota billing uses 95% of its limit on znodes.
+              description: "At the limit, writes that add data to its subtree fail with QUOTAEXCEEDED. Remedy: Find the subtree with `grove quota list`. Have its team delete data, or raise the limit with `grove quota set`."
   - name: expiring certificates, one of which is renewed
     interval: 1m
     input_series:

@@ -63,6 +63,7 @@ withPrometheus(
         const unary = new UnaryClient(cluster.endpoint(1));
         await unary.create('/load');
         const client = await connect({ endpoints: cluster.endpoints() });
+        await client.setQuota('/load', { countHard: 1e9 });
         let events = 0;
         await client.addWatch('/load', () => events++, { recursive: true });
         const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 4, dataBytes: 100 });

@@ -22,6 +22,8 @@ const placeholders = {
   '{{ $labels.operation }}': 'OPERATION',
   '{{ $labels.result }}': 'ERROR',
   '{{ $labels.certificate }}': 'client or peer',
+  '{{ $labels.quota }}': 'NAME',
+  '{{ $labels.resource }}': 'znodes or bytes',
   '{{ $value }}': 'N',
   '{{ $value | humanizePercentage }}': 'N%',
   '{{ $value | humanize1024 }}': 'N Mi',

@@ -11,6 +11,7 @@ export * from './client/operation-reader';
 export * from './client/operation-table';
 export * from './client/path-characters';
 export * from './client/queue-layout';
+export * from './client/quota-name';
 export * from './client/recipe';
 export * from './client/rights';
 export * from './client/session-frame';

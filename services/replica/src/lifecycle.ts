@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, EnginePorts, Host, SlowRequest } from '@grove/engine';
-import { createMetrics, declareCertificateExpiry, type Logger, type Metrics } from './telemetry';
+import { createMetrics, declareCertificateExpiry, namedQuotas, type Logger, type Metrics } from './telemetry';
 import type { PolicyView } from '@grove/tree';
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
@@ -141,8 +141,9 @@ export class Replica {
       client: { ...client, tls: this.certificates.client },
       peer: { ...peer, resolver, tls: this.certificates.peer },
     };
-    this.metrics = createMetrics(() =>
-      this.engine === null || this.stage === 'starting' ? null : gauges(this.engine, configuration.engine.diskReserveBytes),
+    this.metrics = createMetrics(
+      () => (this.engine === null || this.stage === 'starting' ? null : gauges(this.engine, configuration.engine.diskReserveBytes)),
+      () => (this.engine === null ? [] : namedQuotas(this.engine.diagnosis)),
     );
     this.traces = this.createTraces();
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());

@@ -46,12 +46,18 @@ const script = `
   report again grove init
   report application bash -ec "$ADD_APPLICATION"
   billing=grove-tls/clients/billing
+  grove quota set /billing -N 500; cp $billing/client.key first.key
+  report repeated bash -ec "$ADD_APPLICATION cmp first.key $billing/client.key"
+  report superuser-team grove access team add admin
+  report team-adds-team grove --tls-cert $billing/client.crt --tls-key $billing/client.key access team add other
+  report team-quota grove --tls-cert $billing/client.crt --tls-key $billing/client.key quota list
+  report team-top grove --tls-cert $billing/client.crt --tls-key $billing/client.key top
   report own bash -ec "$CONNECT"
   report other grove --tls-cert $billing/client.crt --tls-key $billing/client.key create /other
   report anonymous env -u GROVE_TLS_CERT -u GROVE_TLS_KEY grove get /billing
   report log grove log /zookeeper/access
   echo findings: $(grove check --json | grep -oE '"name": "[a-z-]+"' | cut -d'"' -f4 | grep -vE '^(disk-|processor-|leader-|no-backup)')
-  report metrics "$NODE" -e "fetch('http://host1:7430/metrics').then(({ status }) => console.log(status))"
+  report metrics "$NODE" -e "fetch('http://host1:7430/metrics').then((response) => response.text()).then((text) => console.log(...text.match(/^grove_quota_limit.*/gm)))"
 
   for n in 1 2 3; do kill -KILL $(ip netns pids host$n); done; wait 2> /dev/null
   for n in 1 2 3; do rm -r host$n/data host$n.log; start $n; done
@@ -86,13 +92,18 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link', 'add', 'l
       /^early: 1 .*replica 3 \(host3:7420\)/,
       /^init: 0 initialized cluster /,
       /^again: 0 .*already exists; nothing was changed$/,
-      /^application: 0 /,
+      /^application: 0 .*export GROVE_ENDPOINTS=host1:7410,.*export GROVE_TLS_KEY=/,
+      /^repeated: 0 /,
+      /^superuser-team: 2 .*superuser's certificate/,
+      /^team-adds-team: 1 .*only administrators/,
+      /^team-quota: 0 .*\/billing 1 - 500 0 - 104857600$/,
+      /^team-top: 0 .* \/billing .*not a superuser/,
       /^own: 0 .* world$/,
       /^other: 1 .*NOAUTH/,
       /^anonymous: 1 /,
       /^log: 0 /,
       /^findings:$/,
-      /^metrics: 0 200$/,
+      /^metrics: 0 \S*quota="billing",resource="znodes",kind="hard"} 500 \S*"bytes",kind="hard"} 104857600$/,
       /^lost: 1 .*grove init.*recover/,
     ];
     const lines = stdout.split('\n').filter((line) => line !== '' && !/ Killed /.test(line));

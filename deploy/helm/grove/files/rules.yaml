@@ -162,6 +162,15 @@ groups:
           summary: The cluster refuses writes that grow its data.
           description: "A replica has reached its memory limit, or too few replicas have free disk space. Deletes, locks and queue takes still work, and writes resume automatically once space is freed. Remedy: Check /readyz on any replica for the cause and the affected replicas. Delete data, or add memory or disk space."
 
+      - alert: GroveQuotaFilling
+        expr: max by (job, namespace, quota, resource) (grove_quota_used{job="grove"} / ignoring (kind) grove_quota_limit{job="grove", kind="hard"}) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The quota {{ $labels.quota }} uses {{ $value | humanizePercentage }} of its limit on {{ $labels.resource }}."
+          description: "At the limit, writes that add data to its subtree fail with QUOTAEXCEEDED. Remedy: Find the subtree with `grove quota list`. Have its team delete data, or raise the limit with `grove quota set`."
+
       - alert: GroveApplyBehind
         expr: grove_commit_index{job="grove"} - grove_applied_index{job="grove"} > 10000
         for: 1m

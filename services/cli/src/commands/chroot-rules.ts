@@ -29,7 +29,7 @@ const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
     { refusal: 'the access policy covers the whole tree, with full paths' },
     [
       ...under('access', ['init', 'show', 'grant', 'deny', 'revoke', 'undeny', 'close', 'anonymous', 'apply', 'remove']),
-      ...under('access', ['user add', 'user password', 'user remove', 'role add', 'role remove']),
+      ...under('access', ['user add', 'user password', 'user remove', 'role add', 'role remove', 'team add']),
     ],
   ],
 ];

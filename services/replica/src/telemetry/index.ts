@@ -1,4 +1,5 @@
 export type { BackupMetrics, ScheduledBackupAge } from './backup-metrics';
+export { namedQuotas } from './quota-metrics';
 export { declareCertificateExpiry, type CertificateExpiry } from './certificate-metrics';
 export { declareHistoryUsage, type HistoryUsage } from './history-metrics';
 export { createMetrics, type Metrics, type ReplicaGauges } from './metrics';

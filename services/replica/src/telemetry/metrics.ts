@@ -1,4 +1,5 @@
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
+import { declareQuotas, type NamedQuota } from './quota-metrics';
 import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
 import { plaintextMetrics } from './plaintext-metrics';
@@ -73,15 +74,16 @@ export type Metrics = ReturnType<typeof createMetrics>;
 
 /**
  * Declares the metrics of a replica. Names follow the Prometheus conventions and pass `promtool check metrics`. Every label has a small,
- * fixed set of values, so cardinality does not grow with the data.
+ * bounded set of values, so cardinality does not grow with the data.
  * `gauges` is called exactly once per scrape. It returns null until the replica has a state to report.
  */
-export function createMetrics(gauges: () => ReplicaGauges | null) {
+export function createMetrics(gauges: () => ReplicaGauges | null, quotas: () => readonly NamedQuota[] = () => []) {
   let shown: ReplicaGauges | null = null;
   const registry: Registry = new SlicedRegistry(() => {
     shown = gauges();
   });
   const registers = [registry];
+  declareQuotas(registry, quotas);
   // Set a long sampling interval for prom-client's event loop monitor. Its metrics are removed below, but at the default interval the
   // monitor would still wake an idle process 100 times per second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_MONITOR_MS });

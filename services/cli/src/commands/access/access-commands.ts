@@ -1,5 +1,7 @@
 import { Argument, type Command } from 'commander';
-import { lazily, type Handler, type ToAction } from '../declaration';
+import { lazily, parsePositiveInteger, type Handler, type ToAction } from '../declaration';
+import { parseBytes, parseLimit } from '../quota/quota-commands';
+import { DAYS, DIR } from '../tls/tls-commands';
 
 const applyPolicy = lazily(async () => (await import('./access-policy.ts')).applyPolicy);
 const closeAccess = lazily(async () => (await import('./access-policy.ts')).closeAccess);
@@ -13,6 +15,7 @@ const grant = lazily(async () => (await import('./access-rules.ts')).grant);
 const removeFromRole = lazily(async () => (await import('./access-rules.ts')).removeFromRole);
 const revoke = lazily(async () => (await import('./access-rules.ts')).revoke);
 const undeny = lazily(async () => (await import('./access-rules.ts')).undeny);
+const addTeam = lazily(async () => (await import('./access-team.ts')).addTeam);
 const addUser = lazily(async () => (await import('./access-users.ts')).addUser);
 const removeUser = lazily(async () => (await import('./access-users.ts')).removeUser);
 const setPassword = lazily(async () => (await import('./access-users.ts')).setPassword);
@@ -63,6 +66,10 @@ The file uses the format that "grove access show --json" prints. Users and revok
   {"anonymous": false,
    "roles": [{"name": "admin", "members": ["user:alice"]}],
    "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
+
+const teamHelp = `
+Run it as the superuser, where the certificates of "grove tls init" are. It prints the variables that the team needs.
+It is safe to repeat: an existing certificate, subtree or quota is kept, and only the limits that you name change.`;
 
 const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;
 const allowShort = ['--allow-short-password', 'accept a password of fewer than 16 characters'] as const;
@@ -121,6 +128,15 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     'open the cluster to every client: delete the access policy with all users and revocations, leaving only znode ACLs in effect',
     removePolicy,
   ).option('--force', 'confirm that you want to delete the policy and all users');
+
+  const team = access.command('team').description('give a team its own part of the cluster');
+  add(team, 'add <name>', 'issue a certificate, and give it a subtree with a quota', addTeam)
+    .option('--path <path>', 'the subtree (default: /NAME)')
+    .option('-N, --count <number>', 'hard limit on the number of znodes (default: 100000)', parseLimit)
+    .option('-B, --bytes <number>', 'hard limit on the total data size, in bytes (default: 104857600)', parseBytes)
+    .option(...DIR)
+    .option('--days <days>', 'lifetime of the certificate', parsePositiveInteger, DAYS)
+    .addHelpText('after', teamHelp);
 
   const user = access.command('user').description('manage users that authenticate with a password');
   add(user, 'add <name>', 'create a user', addUser)

@@ -30,6 +30,7 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
       'soft limit on the total data size, in bytes; if it is exceeded, Grove logs a warning and updates a metric',
       parseBytes,
     )
+    .option('--name <name>', 'label of the quota in the metrics, which need no credentials and so show no paths (default: unnamed)')
     .action(toAction(setQuota));
   quota.command('remove <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
   quota
@@ -38,11 +39,11 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     .action(toAction(listQuotas));
 }
 
-function parseLimit(text: string): number {
+export function parseLimit(text: string): number {
   return text === 'none' ? -1 : parsePositiveInteger(text);
 }
 
-function parseBytes(text: string): number {
+export function parseBytes(text: string): number {
   if (/^[\d.]+ ?[a-z]+$/i.test(text))
     throw new InvalidArgumentError('Expected a number of bytes without a unit, such as 10485760 for 10 MiB.');
   return parseLimit(text);

@@ -1,5 +1,6 @@
 import { ErrorCode, type QuotaUse } from '@grove/typescript';
-import { KEEP_LIMIT, type Quota } from '@grove/wire';
+import { KEEP_LIMIT, QUOTA_NAME, quotaNamePath, type Quota } from '@grove/wire';
+import { fullPath, withoutChroot } from '../../client/chroot';
 import type { Context } from '../../client/context';
 import { withClient } from '../../client/session';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
@@ -11,12 +12,14 @@ import { json, table } from '../../output/format';
 export async function setQuota(
   context: Context,
   path: string,
-  options: { readonly count?: number; readonly countSoft?: number; readonly bytes?: number; readonly bytesSoft?: number },
+  { name, ...options }: Readonly<{ count?: number; countSoft?: number; bytes?: number; bytesSoft?: number; name?: string }>,
 ): Promise<void> {
   checkPath(path);
   const { count = KEEP_LIMIT, countSoft = KEEP_LIMIT, bytes = KEEP_LIMIT, bytesSoft = KEEP_LIMIT } = options;
   const limits = { countHard: count, countSoft, bytesHard: bytes, bytesSoft };
   const named = Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit !== KEEP_LIMIT));
+  if (name !== undefined) checkQuotaName(name);
+  if (name !== undefined && Object.keys(named).length === 0) return nameQuota(context, path, name);
   if (Object.keys(named).length === 0) throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
   if ((count > 0 && countSoft > count) || (bytes > 0 && bytesSoft > bytes))
     throw usageError('a soft limit above its hard limit would never warn; set it below the hard limit');
@@ -31,8 +34,23 @@ export async function setQuota(
         throw new CliError(`the quota of ${path} would have no limit left; use \`grove quota remove\``);
       return client.setQuota(path, merged);
     });
+    if (name !== undefined) await nameQuota({ ...context, output: 'table' }, path, name);
     if (context.output === 'json') context.terminal.out(json({ path, quota: await current(), zxid }));
   });
+}
+
+export function checkQuotaName(name: string): void {
+  if (!QUOTA_NAME.test(name)) throw usageError(`${name} is not a valid name; use up to 64 letters, digits and the characters _ . -`);
+}
+
+async function nameQuota(context: Context, path: string, name: string): Promise<void> {
+  const root = fullPath(context, path);
+  const { zxid } = await withClient(withoutChroot(context), async (client) => {
+    const quotas = await client.listQuotas(root, { consistency: 'linearizable' });
+    if (!quotas.some((use) => use.path === root)) throw new CliError(`${path} has no quota; add a limit, such as --count`);
+    return client.setData(quotaNamePath(root), name);
+  });
+  if (context.output === 'json') context.terminal.out(json({ path, name, zxid }));
 }
 
 export async function removeQuota(context: Context, path: string): Promise<void> {

@@ -27,8 +27,8 @@ A name selects the client's certificates, and is refused if several of its keys 
 A revocation lasts as long as the access policy. It applies to the key, so it covers renewed certificates too.
 To give the client a new key, run "grove tls client NAME --force". A replica's certificate cannot be revoked.`;
 
-const DAYS = 365;
-const DIR = ['--dir <dir>', 'directory of the CAs and certificates', 'grove-tls'] as const;
+export const DAYS = 365;
+export const DIR = ['--dir <dir>', 'directory of the CAs and certificates', 'grove-tls'] as const;
 const FORCE = [
   '--force',
   "replace existing certificates and keys; the old ones stay valid until they expire, unless you revoke a client's",
