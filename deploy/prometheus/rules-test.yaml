@@ -432,6 +432,23 @@ tests:
             exp_annotations:
               summary: The quota billing uses 95% of its limit on znodes.
               description: "At the limit, writes that add data to its subtree fail with QUOTAEXCEEDED. Remedy: Find the subtree with `grove quota list`. Have its team delete data, or raise the limit with `grove quota set`."
+  - name: a client's certificate has less than 21 days left
+    interval: 1m
+    input_series:
+      - series: grove_caller_certificate_expiry_timestamp_seconds{job="grove", instance="grove-0", certificate="client"}
+        values: 1815000x40
+      - series: grove_caller_certificate_lifetime_seconds{job="grove", instance="grove-0", certificate="client"}
+        values: 31536000x40
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: GroveClientCertificateExpires
+      - eval_time: 30m
+        alertname: GroveClientCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, job: grove }
+            exp_annotations:
+              summary: The certificate of a client expires in 20d 23h 40m 0s.
+              description: "Less than a quarter of its lifetime, and less than 21 days, is left. After expiry, that client cannot connect again. Remedy: Run `grove check`, which names the client. Renew its certificate with `grove tls renew`, and restart the client."
   - name: expiring certificates, one of which is renewed
     interval: 1m
     input_series:

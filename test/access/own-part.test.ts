@@ -1,5 +1,7 @@
 /** Two teams share a cluster. Each sees and manages its own clients, and nothing of the other's. */
-import { connect, createPolicy, newUser } from '@grove/typescript';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, createPolicy, examine, newUser } from '@grove/typescript';
 import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, groveAtTerminal, type CommandResult } from '../cluster/grove-command';
@@ -20,9 +22,11 @@ beforeAll(async () => {
     anonymous: true,
     users: await Promise.all(teams.map((name) => newUser(name, 'secret'))),
     roles: [{ name: 'admin', members: ['x509:CN=admin'] }],
-    rules: teams.flatMap((team) =>
-      [`/${team}`, '/shared'].map((path) => ({ path, who: `user:${team}`, allow: ['read', 'write', 'create', 'delete'] as const })),
-    ),
+    rules: [...teams.map((team) => [`/${team}`, `user:${team}`] as const), ['/shared', 'auth:'] as const].map(([path, who]) => ({
+      path,
+      who,
+      allow: ['read', 'write', 'create', 'delete'] as const,
+    })),
   });
   const start = async (team: string): Promise<Recipes> => {
     const client = await connectRecipes({
@@ -31,7 +35,7 @@ beforeAll(async () => {
       clientName: `${team}-worker`,
     });
     for (let n = 0; n < 50; n += 1) await client.client.put(`/${team}/hot`, '', { parents: true });
-    await admin.setQuota(`/${team}`, { countHard: 100 });
+    await admin.setQuota(`/${team}`, { countHard: 3 });
     await client.lock(`/${team}/lock`);
     await client.readLock('/shared/lock');
     return client;
@@ -49,7 +53,9 @@ test.each([
   ['sessions /shared', /billing-worker/],
   ['top', /billing-worker[^]*\/billing\/hot[^]*user:billing/],
   ['holders /shared/lock', /billing-worker/],
-  ['quota list', /\/billing .* 100/],
+  ['quota list', /\/billing .* 3/],
+  ['check', /quota-near-limit\n.*\/billing has 4 znodes[^]*3 of 3 replicas/],
+  ['access show', /\/billing +user:billing +read,write,create,delete/],
 ])('`grove %s` shows a team its own part', async (command, own) => {
   for (const format of [[], ['--json']]) {
     const { code, out, err } = await as('billing', ...command.split(' '), ...format);
@@ -66,6 +72,13 @@ test('the view says that it is partial, and an anonymous caller gets none', asyn
     const all = await groveAtTerminal(cluster.endpoints(), command, ...superuser.args);
     expect([all.err, all.out]).toEqual(['', expect.stringContaining('search-worker')]);
   }
+});
+
+test("a team's part of the policy cannot replace the whole, and a call that needs a full health report is refused", async () => {
+  const part = join(cluster.directory, 'part.json');
+  writeFileSync(part, (await as('billing', 'access', 'show', '--json')).out);
+  expect(await grove(cluster.endpoints(), 'access', 'apply', part, ...superuser.args)).toMatchObject({ code: 2 });
+  await expect(examine(cluster.endpoint(1), { auth: [{ scheme: 'password', credential: 'billing:secret' }] })).rejects.toThrow('NOAUTH');
 });
 
 test("a team closes its own session, but not another team's", async () => {

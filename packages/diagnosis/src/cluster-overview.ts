@@ -79,3 +79,9 @@ export function laggingReplicas(probed: readonly ProbedReplica[], committed: num
     return status.leader !== 0 && entries > 0 ? [{ replica, entries }] : [];
   });
 }
+
+/** Returns true if every report has only the part that a caller who is no superuser may see. */
+export function isPartial({ probed }: ClusterOverview): boolean {
+  const examinations = probed.flatMap(({ examination }) => examination ?? []);
+  return examinations.length > 0 && examinations.every(({ partial }) => partial === true);
+}

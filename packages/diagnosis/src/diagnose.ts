@@ -1,7 +1,7 @@
 import type { ClusterMember } from '@grove/wire';
 import { missingBackup, overdueScheduledBackup, unconfiguredContinuousBackup } from './backup-findings';
 import { isResponding, type ProbedReplica } from './probed-replica';
-import { isBootstrapping, isUp, type ClusterFinding, type ClusterOverview } from './cluster-overview';
+import { isBootstrapping, isPartial, isUp, type ClusterFinding, type ClusterOverview } from './cluster-overview';
 import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
 
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
@@ -347,11 +347,11 @@ function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding
   };
 }
 
-function* notExamined({ probed }: ClusterOverview): Iterable<ClusterFinding> {
+function* notExamined(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const notChecked = 'its disk, memory, clock and certificates were not checked';
-  for (const { replica, status, silence } of probed) {
+  for (const { replica, status, silence, examination } of cluster.probed) {
     if (replica === null) continue;
-    if (silence?.kind === 'refuses') {
+    if (silence?.kind === 'refuses' || (examination?.partial === true && !isPartial(cluster))) {
       yield {
         severity: 'warning',
         name: 'superuser-differs',

@@ -18,14 +18,28 @@ import type {
   UnaryKind,
 } from '@grove/wire';
 import type { Inspection } from './administration/inspection';
+import type { AccessRule } from '@grove/access-policy';
 import type { Tenant } from './administration/tenant';
 import type { BackupFeedApi } from './backup-feed-api';
 import type { DataDirProgress, PeerEvents, QueryView, Refusal } from './ports';
+
+/** A verified client certificate. */
+export interface ClientCertificate {
+  readonly fingerprint: string;
+  /** Its SPIFFE ID, or else its subject, as `scheme:id`. */
+  readonly identity: string;
+  /** When it expires, in milliseconds since the Unix epoch. */
+  readonly endMs: number;
+  readonly lifetimeMs: number;
+}
 
 /** The client at the other end of a connection, as authenticated by the transport. */
 export interface Caller {
   /** Identities as `scheme:id`: always `ip:…`, plus `x509:…`, `spiffe:…` and `key:…` for a verified client certificate. */
   readonly identities: readonly string[];
+  readonly certificate?: ClientCertificate;
+  /** Set if the client has presented a certificate that is not valid: the message with the reason and the remedy. */
+  readonly certificateRejection?: string;
   /** The client's host:port, for display. */
   readonly address?: string;
   /** The name that the client chose for itself. It is for display only: never base a decision on it. */
@@ -342,7 +356,7 @@ export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret'
 export interface DiagnosisApi {
   /**
    * Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is the call's name in the audit
-   * log. A caller that is no superuser may list sessions and traffic as a `tenant`, and may terminate `targetSessionId` if it owns that.
+   * log. A caller that is no superuser may see its own part as a `tenant`, and may terminate `targetSessionId` if it owns that.
    */
   authorize(
     call: DiagnosisCaller,
@@ -357,7 +371,11 @@ export interface DiagnosisApi {
   /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
   caughtUpMembers(): readonly ReplicaId[];
   /** Returns all quotas and their usage. */
-  quotas(): readonly QuotaUse[];
+  quotas(tenant?: Tenant): readonly QuotaUse[];
+  /** Returns the rules of the access policy, without password hashes. */
+  rules(tenant?: Tenant): readonly AccessRule[];
+  /** Returns the long-lived certificates of the clients that are connected, or have made a call recently. */
+  clientCertificates(tenant?: Tenant): readonly ClientCertificate[];
   /** Returns a znode's Stat, or null if it does not exist. No permission is checked. Must not be called from a `ClientSink`. */
   stat(path: string): Stat | null;
   /** Like `stat`, for any read. Returns null if the read fails. */

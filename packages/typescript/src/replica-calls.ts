@@ -18,7 +18,7 @@ export interface ReplicaCalls {
   /** Returns the replica's status. */
   status(options?: MembershipOptions): Promise<ReplicaStatus>;
   /** Runs the replica's health checks. */
-  examine(options?: MembershipOptions): Promise<Examination>;
+  examine(options?: MembershipOptions, allowPartial?: boolean): Promise<Examination>;
   /** Lists the cluster's sessions, with connection details for the sessions that are connected to the replica. */
   listSessions(filter?: SessionsFilter, options?: MembershipOptions, onPartial?: () => void): Promise<readonly SessionDetails[]>;
   /** Lists the replica's busiest clients and paths. */
@@ -38,7 +38,7 @@ export interface ReplicaCalls {
 export function callsTo(to: Destination): ReplicaCalls {
   return {
     status: (options) => adminCall(to, 'Status', {}, options),
-    examine: (options) => adminCall(to, 'Examine', {}, options),
+    examine: (options, allowPartial = false) => adminCall(to, 'Examine', { allowPartial }, options),
     listSessions: async (filter = {}, options, onPartial) => {
       checkOptions(filter, sessionsFilterTypes);
       const found: SessionDetails[] = [];

@@ -16,6 +16,7 @@ import { diskSpace } from './disk/disk-space';
 import type { OpenOptions, Stores } from './disk/stores';
 import { markSuperseded, refuseIfSuperseded } from './disk/superseded-marker';
 import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
+import { byRenewal } from './tls/certificate-expiry';
 import { engineObserver } from './engine-observer';
 import { clientPort, type ClientPort } from './grpc/client-port';
 import { ClientServer } from './grpc/client-server';
@@ -146,7 +147,14 @@ export class Replica {
       () => (this.engine === null ? [] : namedQuotas(this.engine.diagnosis)),
     );
     this.traces = this.createTraces();
-    declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
+    declareCertificateExpiry(
+      this.metrics.registry,
+      () => this.certificates.ends(),
+      () =>
+        byRenewal(this.engine?.diagnosis.clientCertificates() ?? [])
+          .slice(0, 1)
+          .map((each) => ({ ...each, certificate: 'client' })),
+    );
     const { clock, metrics, certificates, availabilityOf } = this;
     this.core = { configuration: this.configuration, clock, metrics, logger, certificates, availabilityOf };
     this.features = deps.createFeatures?.(this.core) ?? [];

@@ -83,6 +83,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     own = await startMisaddressed({ name: 'reach-own', flags: superuser.flags }, (id) => other.endpoint(id));
     await clusterIdOf(other);
     for (const id of own.ids) ownId = await clusterIdOf(own, id);
+    await grove('', `tls init localhost --dir ${own.directory}/tls`, {});
     mkdirSync(join(own.directory, 'files'));
     writeFileSync(join(own.directory, 'files', 'a'), 'a');
     writeFileSync(join(own.directory, 'multi.json'), '[{"op":"create","path":"/m"}]');
@@ -117,6 +118,11 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['elect', '/election -- true'],
     ['register', '/service x -- true'],
     ['holders', '/lock'],
+    ['queue put', '/queue x'],
+    ['queue show', '/queue', /no worker/],
+    ['queue dead list', '/queue', /no dead letters/],
+    ['queue dead retry', '/queue --all'],
+    ['queue dead delete', '/queue --all --yes'],
     ['import', 'DIR/files /files'],
     ['export', '/files DIR/exported'],
     ['backup save', 'DIR/backup'],
@@ -152,6 +158,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['access undeny', '/m user:bob'],
     ['access revoke', '/m role:readers'],
     ['access role remove', 'readers'],
+    ['access team add', 'billing --dir DIR/tls'],
     ['access close', ''],
     ['access anonymous', 'on'],
     ['access apply', 'DIR/policy.json'],

@@ -248,6 +248,14 @@ groups:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           description: "Less than a quarter of its lifetime, and less than 21 days, is left. Remedy: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error."
 
+      - alert: GroveClientCertificateExpires
+        expr: min by (job, namespace) (grove_caller_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_caller_certificate_lifetime_seconds{job="grove"} / 4, 21 * 86400))
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of a client expires in {{ $value | humanizeDuration }}."
+          description: "Less than a quarter of its lifetime, and less than 21 days, is left. After expiry, that client cannot connect again. Remedy: Run `grove check`, which names the client. Renew its certificate with `grove tls renew`, and restart the client."
+
       - alert: GroveCertificateExpired
         # Fires early, because new peer or client connections fail once the certificate expires.
         expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_certificate_lifetime_seconds{job="grove"} / 10, 86400)

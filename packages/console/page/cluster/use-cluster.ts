@@ -1,6 +1,7 @@
 import {
   diagnoseCluster,
   highestCommitIndex,
+  isPartial,
   isResponding,
   laggingReplicas,
   overviewOf,
@@ -74,8 +75,8 @@ async function pollCluster(before: ClusterPoll | null): Promise<ClusterPoll> {
   const atMs = Date.now();
   // A replica is lagging if it has not applied what was already committed at the previous poll.
   const cluster = overviewOf(probed, before === null ? [] : laggingReplicas(probed, highestCommitIndex(before.cluster.probed)));
-  const examinations = probed.flatMap(({ examination }) => examination ?? []);
-  const isRefused = examinations.length === 0 && probed.some(({ silence }) => silence?.kind === 'refuses');
+  const examinations = probed.flatMap(({ examination }) => (examination === null || examination.partial === true ? [] : examination));
+  const isRefused = examinations.length === 0 && (isPartial(cluster) || probed.some(({ silence }) => silence?.kind === 'refuses'));
   return {
     atMs,
     cluster,
@@ -102,7 +103,7 @@ async function examineAll(): Promise<readonly ProbedReplica[]> {
 }
 
 async function examine(replica: number, endpoint: string): Promise<ProbedReplica> {
-  const { sentMs, answer: examination, silence } = await queryReplica(replica, 'Examine', {}, 'DiagnosticsService');
+  const { sentMs, answer: examination, silence } = await queryReplica(replica, 'Examine', { allowPartial: true }, 'DiagnosticsService');
   if (examination !== null) {
     const clockAheadMs = { min: examination.clockMs - Date.now(), max: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };

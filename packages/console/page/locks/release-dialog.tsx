@@ -23,8 +23,8 @@ export function ReleaseDialog({ path, holder, onClose }: Props): JSX.Element {
       perform={async () => ((await releaseLock(holder, closing)) ? null : 'This holder no longer holds the lock. Nothing was deleted.')}
       denied={
         <>
-          Only a superuser or the holder's own identity can close its session. A forced release requires the DELETE permission on the lock's znode and READ on
-          the lock node. Restart the console with <code>--auth</code> and such credentials.
+          Only a superuser or the holder's own identity can close its session. A forced release requires the DELETE permission on the lock's
+          znode and READ on the lock node. Restart the console with <code>--auth</code> and such credentials.
         </>
       }
       onClose={onClose}

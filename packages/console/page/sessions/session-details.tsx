@@ -65,7 +65,11 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
       {closing !== null && <CloseSessionDialog session={closing} onClose={() => setClosing(null)} />}
       {read?.hasResponse === false && <StateUnavailable missing={read.missing} />}
       {read?.hasResponse === true && session === null && (
-        <p>{read.isPartial ? 'This session has ended, or belongs to another identity.' : 'This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.'}</p>
+        <p>
+          {read.isPartial
+            ? 'This session has ended, or belongs to another identity.'
+            : 'This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.'}
+        </p>
       )}
     </aside>
   );

@@ -1,5 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
-import { ZOOKEEPER_MARKER, type ItemOrder, type PolicyView, type ReadOutcome } from '@grove/tree';
+import type { AccessRule } from '@grove/access-policy';
+import { ZOOKEEPER_MARKER, redactSessionNames, type ItemOrder, type PolicyView, type ReadOutcome } from '@grove/tree';
 import {
   CauseMessage,
   ErrorCode,
@@ -17,7 +18,7 @@ import {
   type UnaryKind,
 } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2.js';
-import type { DiagnosisApi, DiagnosisCaller } from '../api';
+import type { ClientCertificate, DiagnosisApi, DiagnosisCaller } from '../api';
 import { CallerIdentities, SUPER_IDENTITY } from '../authentication/caller';
 import type { Context } from '../context';
 import type { EngineOptions } from '../options';
@@ -26,7 +27,8 @@ import { caughtUpMembers } from './inspection';
 import { listSessions } from './session-list';
 import { isAuthenticated, ownsIdentity, ownsSession, seesPath, type Tenant } from './tenant';
 
-const TENANT_OPERATIONS = ['listSessions', 'listTraffic', 'terminateSession'];
+const SUPERUSER = { sessionId: 0, identities: [SUPER_IDENTITY] };
+const TENANT_OPERATIONS = ['listSessions', 'listTraffic', 'listRules', 'examineOwn', 'terminateSession'];
 const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: CauseMessage.SUPERUSER_REQUIRED };
 
 const NO_TRAFFIC: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
@@ -110,12 +112,12 @@ export class Diagnosis implements DiagnosisApi {
     return context === null ? [] : caughtUpMembers(context.raft);
   }
 
-  read<Read extends Operation & { readonly type: UnaryKind }>(request: Read): ResultOf<Read['type']> | null {
+  read<Read extends Operation & { readonly type: UnaryKind }>(request: Read, reader: Tenant = SUPERUSER): ResultOf<Read['type']> | null {
     const tree = this.context()?.tree;
     if (tree === undefined) return null;
     const operation = encodeOperation(request);
     const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
-    tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });
+    tree.read(operation, 0, operation.length, outcome, reader);
     return decodeUnaryAnswer<Read['type']>(request.type, outcome.answer)?.result ?? null;
   }
 
@@ -140,8 +142,26 @@ export class Diagnosis implements DiagnosisApi {
     return context === null ? 0 : (context.logClock.estimateMs() ?? context.tree.lastTimeMs) + context.tree.clockOffsetMs;
   }
 
-  quotas(): readonly QuotaUse[] {
-    return this.read({ type: 'listQuotas', path: '' })?.quotas ?? [];
+  quotas(tenant?: Tenant): readonly QuotaUse[] {
+    return this.read({ type: 'listQuotas', path: '' }, tenant)?.quotas ?? [];
+  }
+
+  rules(tenant?: Tenant): readonly AccessRule[] {
+    const tree = this.context()?.tree;
+    return (tree?.callers.policy?.document.rules ?? [])
+      .filter(({ path }) => tenant === undefined || (tree !== undefined && seesPath(tree, tenant, path)))
+      .map((rule) => ({ ...rule, who: redactSessionNames([rule.who])[0] ?? '' }));
+  }
+
+  clientCertificates(tenant?: Tenant): readonly ClientCertificate[] {
+    const context = this.context();
+    if (context === null) return [];
+    const { authenticator, sessions, watchStreams, tree } = context;
+    const connected = [...sessions.connections.values(), ...watchStreams.streams.values().map(({ call }) => call)].map(
+      ({ caller }) => caller,
+    );
+    const inUse = authenticator.certificates.list(connected, context.nowMs());
+    return inUse.filter(({ identity }) => tenant === undefined || ownsIdentity(tree, tenant, identity));
   }
 
   stat(path: string): Stat | null {

@@ -5,6 +5,7 @@ import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import type { Verdict } from '../ports';
 import { SUPER_IDENTITY, authFailure, type CallerResult } from './caller';
+import { CertificatesInUse } from './certificates-in-use';
 import { SuperuserGuesses } from './superuser-guesses';
 
 const EXPIRED = 'the token has expired; authenticate with a new token';
@@ -34,6 +35,7 @@ type IsWaiting = (() => boolean) | undefined;
 
 /** Authenticates credentials, and detects expired or revoked logins. All checks run before anything is written to the Raft log. */
 export class Authenticator {
+  readonly certificates = new CertificatesInUse();
   /** The sessions whose streams this replica has ended because they stayed anonymous. */
   private readonly overdue = new Set<number>();
   private overdueMax = 0;
@@ -68,6 +70,7 @@ export class Authenticator {
 
   private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done, isWaiting: IsWaiting): void {
     const connection = this.ofConnection(caller);
+    if (caller?.certificate !== undefined) this.certificates.record(caller.certificate, this.context.nowMs());
     const { policy } = this.context.tree.callers;
     if (policy !== null && connection.some((identity) => policy.revokedKeys.has(identity))) {
       this.record('login', { sessionId: 0, identities: connection }, ErrorCode.AUTHFAILED);

@@ -53,7 +53,7 @@ export class ReadExecutor {
       work = readWork(outcome.rows, outcome.answer.length);
       const watch = outcome.watch;
       if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
-        this.builder.answer(id, explained(outcome, field));
+        this.builder.answer(id, explained(outcome, field, watcher.caller));
       } else if (
         !hasCapacityFor(watch.kind, watch.path, watcher, context.watches, context.options.maxWatchesPerSession, context.watchBudget)
       ) {
@@ -201,7 +201,14 @@ export class ReadExecutor {
   private respondToWatchRequest(id: number, field: number, code: number, zxid = this.context.tree.appliedZxid): void {
     if (code === 0) this.builder.answer(id, emptyResponse(zxid, field));
     else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id, zxid);
-    else this.builder.failure(id, zxid, code, withRemedy(code, '', field), 0);
+    else
+      this.builder.failure(
+        id,
+        zxid,
+        code,
+        (code === ErrorCode.NOAUTH ? this.watcher.caller?.certificateRejection : undefined) ?? withRemedy(code, '', field),
+        0,
+      );
   }
 
   private countRefusal(): string {

@@ -550,7 +550,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       const message = outcome.code === refusal?.code ? refusal.message : outcome.repeated ? THROTTLED_EARLIER : TOO_MANY_STORED_RESPONSES;
       const retryAfterMs = outcome.code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, message, retryAfterMs);
-    } else this.builder.answer(requestId, explained(outcome, field));
+    } else this.builder.answer(requestId, explained(outcome, field, this.caller));
     this.context.frames.markDirty(this);
     if (requestId === this.addAuth?.rejectedId) {
       this.endAfter(requestId);

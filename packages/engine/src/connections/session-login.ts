@@ -89,7 +89,9 @@ export class SessionLogin {
     this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? context.tree.callers.policy : undefined;
     this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? context.nowMs());
     const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && context.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
-    const refusal = context.authenticator.expiryReasonOf(principal) ?? (isOverdue ? CauseMessage.ANONYMOUS_DENIED : null);
+    const refusal =
+      context.authenticator.expiryReasonOf(principal) ??
+      (isOverdue ? (connection.caller?.certificateRejection ?? CauseMessage.ANONYMOUS_DENIED) : null);
     if (refusal === null) return;
     if (isOverdue) context.authenticator.markOverdue(connection.reader.sessionId);
     context.authenticator.record('login', connection.reader, ErrorCode.AUTHFAILED);

@@ -1,4 +1,5 @@
 import { ByteReader, ErrorCode, causeOf, encodeResponse } from '@grove/wire';
+import type { Caller } from '../api';
 import { mayHaveRemedy, withRemedy } from '../remedies';
 
 export const TOO_MANY_STORED_RESPONSES =
@@ -16,8 +17,14 @@ export function failedResponse(zxid: number, code: number, message: string, retr
 }
 
 /** Returns the tree's response to an operation, with the remedy if it failed. The tree's own bytes stay unchanged. */
-export function explained({ code, answer }: { readonly code: number; readonly answer: Uint8Array }, field: number): Uint8Array {
-  if (code === ErrorCode.OK || !(code === ErrorCode.DATATOOLARGE || mayHaveRemedy(code, field))) return answer;
+export function explained(
+  { code, answer }: { readonly code: number; readonly answer: Uint8Array },
+  field: number,
+  caller?: Caller,
+): Uint8Array {
+  if (code === ErrorCode.OK) return answer;
+  const rejection = code === ErrorCode.NOAUTH ? caller?.certificateRejection : undefined;
+  if (rejection === undefined && !(code === ErrorCode.DATATOOLARGE || mayHaveRemedy(code, field))) return answer;
   const reader = new ByteReader(answer);
   let zxid = 0;
   let message = code === ErrorCode.DATATOOLARGE ? MULTI_READS_TOO_LARGE : '';
@@ -28,7 +35,7 @@ export function explained({ code, answer }: { readonly code: number; readonly an
     else reader.skip();
     resultStart = reader.position;
   }
-  const head = failedResponse(zxid, code, withRemedy(code, message, field), 0);
+  const head = failedResponse(zxid, code, rejection ?? withRemedy(code, message, field), 0);
   const whole = new Uint8Array(head.length + answer.length - resultStart);
   whole.set(head);
   whole.set(answer.subarray(resultStart), head.length);

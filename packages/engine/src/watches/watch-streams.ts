@@ -29,7 +29,7 @@ export class WatchStreams {
   readonly index = new StreamIndex((stream) => this.wake(stream));
   /** The work done for the current queue in this tick. */
   work = 0;
-  private readonly streams = new Set<WatchStream>();
+  readonly streams = new Set<WatchStream>();
   private readonly streamsByIdentity = new Map<string, number>();
   /** The streams that have work. Those that are far behind have their own queue, so that they do not delay the events of the others. */
   private readonly live = new Set<WatchStream>();

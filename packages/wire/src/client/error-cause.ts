@@ -38,6 +38,7 @@ export const CauseMessage = {
   IMPORT_FINISHED: 'this cluster has already finished an import; to import again, start a new cluster',
   IMPORT_RETURNING: 'this cluster has already finished an import, and is returning its state to ZooKeeper',
   ANONYMOUS_DENIED: 'anonymous access is disabled; provide a password, a token or a client certificate',
+  CERTIFICATE_REJECTED: 'the client certificate was rejected',
   WRONG_PASSWORD: 'invalid user name or password',
   UNSUPPORTED_SCHEME: 'unsupported authentication scheme; use digest, password or bearer',
   SUPERUSER_REQUIRED:

@@ -57,7 +57,7 @@ function permissionRemedy({ auth, connection }: Pick<Context, 'auth' | 'connecti
   if (users !== '')
     return `${denied}, and check the digest password of ${users}. A user of the access policy needs --auth password:USER:PASSWORD`;
   if (subject !== '')
-    return `${denied}. If \`grove whoami\` lacks x509:${subject}, the certificate has expired, or --client-tls-ca lacks its CA`;
+    return `${denied}. If \`grove whoami\` lacks x509:${subject}, the replicas do not ask for certificates (--client-tls-ca)`;
   return undefined;
 }
 

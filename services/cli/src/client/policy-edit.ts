@@ -16,7 +16,7 @@ export function withPolicy<T>(
   own: ReadonlyMap<number, string> = new Map(),
 ): Promise<T> {
   return withClient(context, work).catch((error: unknown) => {
-    if (!(error instanceof GroveError)) throw error;
+    if (!(error instanceof GroveError) || error.causeName === 'CERTIFICATE_REJECTED') throw error;
     const explanation = own.get(error.code) ?? explanations.get(error.code);
     if (explanation !== undefined) throw new CliError(explanation);
     throw error.code === ErrorCode.BADARGUMENTS ? new CliError(`${error.message} (nothing was changed; see grove access --help)`) : error;

@@ -71,7 +71,7 @@ export async function probeAllReplicas(context: Context, question: Question = 'e
 /** Examines a replica again, by the route on which it has responded. */
 export async function probeAgain(context: Context, { endpoint, replica, via, clientPortFailure }: ProbedReplica): Promise<ProbedReplica> {
   const calls = via === undefined || replica === null ? callsTo(endpoint) : relayedCalls(via, replica);
-  const result = await probe(context, 'examine', calls, { endpoint, replica, ...(via !== undefined && { via }) });
+  const result = await probe(context, 'check', calls, { endpoint, replica, ...(via !== undefined && { via }) });
   return clientPortFailure === undefined ? result : { ...result, clientPortFailure };
 }
 

@@ -6,8 +6,8 @@ import { formatError } from '../errors/cli-error';
 /** Response timeout per replica. */
 export const PROBE_TIMEOUT_MS = 2_000;
 
-/** What a probe asks for. `status` needs no credentials. */
-export type Question = 'status' | 'examine';
+/** What a probe asks for. `status` needs no credentials, and `examine` a superuser's. `check` accepts the part that the caller may see. */
+export type Question = 'status' | 'examine' | 'check';
 
 export interface Probe extends ProbedReplica {
   /** The error that `silence` describes, or null. */
@@ -36,14 +36,14 @@ export async function probe(
   // A replica that has many passwords to verify, or cannot reach a token's issuer, fails or delays the call as if it were down. Only an
   // anonymous call shows the difference.
   const slowLogin = context.auth.find(({ scheme }) => scheme === 'bearer' || scheme === 'password');
-  const control = question === 'examine' && slowLogin !== undefined ? queryStatus() : null;
+  const control = question !== 'status' && slowLogin !== undefined ? queryStatus() : null;
   const sentMs = Date.now();
   try {
     if (question === 'status') {
       const status = await calls.status(anonymousOptions(context));
       return { ...blank, replica: status.replica, status };
     }
-    const examination = await calls.examine(probeOptions(context));
+    const examination = await calls.examine(probeOptions(context), question === 'check');
     const { status, clockMs } = examination;
     return {
       ...blank,
@@ -55,7 +55,7 @@ export async function probe(
   } catch (error) {
     const failure = probeFailureOf(context, error);
     const seemsDown = failure.kind === 'down' || failure.kind === 'hangs';
-    const status = await (control ?? (question === 'examine' && !seemsDown ? queryStatus() : null));
+    const status = await (control ?? (question !== 'status' && !seemsDown ? queryStatus() : null));
     const reason = `the replica could not verify the ${slowLogin?.scheme === 'bearer' ? 'token' : 'password'} in time: ${failure.reason}`;
     const silence: ProbeFailure = seemsDown && status !== null ? { kind: 'unverified', reason } : failure;
     return { ...blank, replica: status?.replica ?? target.replica, status, silence, error };

@@ -66,6 +66,7 @@ const remedies: Readonly<Record<string, string>> = {
     'start the credential in --auth, GROVE_AUTH or --auth-file with its scheme: digest:USER:PASSWORD for the superuser and digest ACLs, password:USER:PASSWORD for a user of `grove access`, or bearer:TOKEN',
   WRONG_PASSWORD: 'check --auth, --auth-file or GROVE_AUTH; the superuser of --superuser-digest needs digest:USER:PASSWORD',
   SUPERUSER_REQUIRED: LOGIN_HINT,
+  CERTIFICATE_REJECTED: 'the certificate is that of --tls-cert or GROVE_TLS_CERT',
 };
 
 /** grpc-js reports the socket's and the TLS library's errors only as text. The first match wins. */

@@ -4,6 +4,8 @@ import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
 import { KEY_MARKER_PREFIX } from '@grove/tree';
 import { subjectOfLines } from '@grove/access-policy/certificate-subject';
+import { CauseMessage } from '@grove/wire';
+import { validityOf, whyNotValid } from '../tls/certificate-expiry';
 import { javaSubject } from './java-subject';
 
 /**
@@ -23,13 +25,23 @@ export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
   const address = normalizeAddress(socket.remoteAddress ?? '');
   if (address !== null) identities.push(`ip:${address}`);
-  if (socket instanceof TLSSocket && socket.authorized) {
-    const certificate = socket.getPeerCertificate();
-    if (certificate.raw !== undefined) identities.push(...certificateIdentities(certificate.fingerprint256, certificate.raw));
-    const spiffeId = spiffeIdOf(certificate.subjectaltname ?? '');
-    if (spiffeId !== null) identities.push(spiffeId);
+  const caller = address === null ? { identities } : { identities, address: formatRemoteAddress(socket) };
+  const presented = socket instanceof TLSSocket ? socket.getPeerCertificate() : null;
+  if (!(socket instanceof TLSSocket) || presented?.raw === undefined) return caller;
+  const dates = { validFrom: presented.valid_from, validTo: presented.valid_to };
+  if (!socket.authorized) {
+    const untimely = whyNotValid(dates, Date.now());
+    const reason =
+      untimely === null
+        ? `cannot be verified (${String(socket.authorizationError)}). Use a client certificate from a CA in the replicas' --client-tls-ca`
+        : `${untimely}. Ask the operator to renew it with \`grove tls renew\`, or check the clocks`;
+    return { ...caller, certificateRejection: `${CauseMessage.CERTIFICATE_REJECTED}; it ${reason}` };
   }
-  return address === null ? { identities } : { identities, address: formatRemoteAddress(socket) };
+  identities.push(...certificateIdentities(presented.fingerprint256, presented.raw));
+  const spiffeId = spiffeIdOf(presented.subjectaltname ?? '');
+  if (spiffeId !== null) identities.push(spiffeId);
+  const identity = spiffeId ?? identities.find((each) => each.startsWith('x509:')) ?? '';
+  return { ...caller, certificate: { fingerprint: presented.fingerprint256, identity, ...validityOf(dates) } };
 }
 
 /** Adds the bearer token or password from a call's `authorization` header to the caller. Other schemes are ignored. */

@@ -1,4 +1,4 @@
-import type { EngineApi } from '@grove/engine';
+import type { EngineApi, Tenant } from '@grove/engine';
 import type { Examination } from '@grove/wire';
 import type { BackupFeature } from '../backup/backup-feature';
 import { exposuresOf } from '../health/exposure';
@@ -7,7 +7,7 @@ import type { Core } from '../feature-hooks';
 import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { isLoopback } from '../configuration/listen-host';
 import { parseCertificates } from '../configuration/pem';
-import { evaluateFindings, type HealthInputs, type ReplicaFinding } from './findings';
+import { evaluateFindings, evaluateOwnFindings, type HealthInputs, type ReplicaFinding } from './findings';
 import { buildFigures } from './figures';
 import { unfinishedMove } from './move-finding';
 import { runEvery } from '../process/poll-timer';
@@ -39,13 +39,17 @@ export class DiagnosticsCollector {
     }));
   }
 
-  async examine(): Promise<Examination> {
-    const { engine } = this;
+  async examine(tenant?: Tenant): Promise<Examination> {
+    const { diagnosis } = this.engine;
+    if (tenant !== undefined) {
+      const own = { quotas: diagnosis.quotas(tenant), clientCertificates: diagnosis.clientCertificates(tenant) };
+      const findings = evaluateOwnFindings({ ...own, status: this.engine.status(), nowMs: Date.now() });
+      return { ...this.overview(), findings, figures: this.sampleOutages(), partial: true };
+    }
     const facts = await this.facts(await this.security());
     return {
-      status: statusReport(engine),
+      ...this.overview(),
       findings: evaluateFindings(facts),
-      clockMs: facts.nowMs,
       figures: {
         ...buildFigures(facts),
         ...this.sampleOutages(),
@@ -53,9 +57,6 @@ export class DiagnosticsCollector {
         ...this.migrationFigures(),
         ...this.backupFigures(),
       },
-      members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
-      inStep: engine.diagnosis.caughtUpMembers(),
-      featureLevelSupported: this.core.configuration.engine.featureLevel,
       settings: reportedSettings(this.core.configuration, this.zooKeeper.frontEnd?.kerberos?.principals ?? []),
       peerCas: this.peerCas(),
     };
@@ -64,6 +65,17 @@ export class DiagnosticsCollector {
   stop(): void {
     this.counts.stop();
     this.stopSampling();
+  }
+
+  private overview(): Omit<Examination, 'findings' | 'figures'> {
+    const { engine } = this;
+    return {
+      status: statusReport(engine),
+      clockMs: Date.now(),
+      members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
+      inStep: engine.diagnosis.caughtUpMembers(),
+      featureLevelSupported: this.core.configuration.engine.featureLevel,
+    };
   }
 
   private peerCas(): string[] {
@@ -160,6 +172,7 @@ export class DiagnosticsCollector {
       security,
       exposures: exposuresOf(configuration, engine.diagnosis.policy()),
       quotas: engine.diagnosis.quotas(),
+      clientCertificates: engine.diagnosis.clientCertificates(),
       largestWatchCount: engine.diagnosis.largestWatchCount(),
       maxWatchesPerSession,
       maxSessions,

@@ -31,10 +31,12 @@ export class DiagnosticsFeature implements ReplicaFeature {
           whenPermitted(engine, { ...call, caller }, 'listSessions', reply, (tenant) => reply.send(diagnosis.sessions(query, tenant))),
         ListTraffic: ({ call, limit }, reply, caller) =>
           whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, (tenant) => reply.send(diagnosis.traffic(limit, tenant))),
-        Examine: ({ call }, reply, caller) =>
-          whenPermitted(engine, { ...call, caller }, 'examine', reply, () => {
+        ListRules: ({ call }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, 'listRules', reply, (tenant) => reply.send({ rules: diagnosis.rules(tenant) })),
+        Examine: ({ call, allowPartial }, reply, caller) =>
+          whenPermitted(engine, { ...call, caller }, allowPartial ? 'examineOwn' : 'examine', reply, (tenant) => {
             collector
-              .examine()
+              .examine(tenant)
               .then(reply.send, (error: unknown) =>
                 reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message: `failed to collect diagnostics: ${String(error)}` }),
               );

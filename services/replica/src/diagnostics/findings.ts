@@ -1,8 +1,8 @@
-import type { EngineApi, EngineStatus } from '@grove/engine';
+import type { ClientCertificate, EngineApi, EngineStatus } from '@grove/engine';
 import type { CertificateExpiry } from '../telemetry';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
 import type { BackupHealth } from '../backup/backup-supervisor';
-import { expiresImminently, expiresSoon, timeText } from '../tls/certificate-expiry';
+import { byRenewal, expiresImminently, expiresSoon, timeText } from '../tls/certificate-expiry';
 import type { Exposure } from '../health/exposure';
 import { sharesOf } from '../connections/open-files';
 import { staleBackup } from './backup-finding';
@@ -30,6 +30,7 @@ export interface HealthInputs {
   readonly security?: readonly ReplicaFinding[];
   readonly exposures: readonly Exposure[];
   readonly quotas: readonly QuotaUse[];
+  readonly clientCertificates?: readonly ClientCertificate[];
   /** The number of watches of the client that has the most watches. */
   readonly largestWatchCount: number;
   readonly maxWatchesPerSession: number;
@@ -68,8 +69,8 @@ const failoversMax = 3;
 const sessionsExpiredMax = 10;
 const loopLateMsMax = 250;
 const clusterTimeOffsetMsMax = 5_000;
-/** Maximum number of quotas that are reported individually, each in a separate finding. */
-const quotasNamed = 10;
+/** Maximum number of quotas or certificates that are reported individually, each in a separate finding. */
+const namedMax = 10;
 
 export type ReplicaFinding = Omit<Finding, 'ofCluster'>;
 
@@ -79,9 +80,19 @@ export type ReplicaFinding = Omit<Finding, 'ofCluster'>;
  */
 export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const reportsClusterFindings = facts.status.role === 'leader' || facts.status.leader === 0;
-  const own = [bootstrap, serving, state, disk, processor, certificates, exposure, unboundPorts, clients, memory].flatMap((check) => [
-    ...check(facts),
-  ]);
+  const own = [
+    bootstrap,
+    serving,
+    state,
+    disk,
+    processor,
+    certificates,
+    clientCertificates,
+    exposure,
+    unboundPorts,
+    clients,
+    memory,
+  ].flatMap((check) => [...check(facts)]);
   own.push(...(facts.unfinishedMove ?? []), ...(facts.security ?? []));
   const ofAll = reportsClusterFindings
     ? [elections, clusterTime, refusedWrites, unfinishedImport, sessions, quotas, staleBackup].flatMap((check) => [...check(facts)])
@@ -89,6 +100,15 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const found = [...own.map((each) => ({ ...each, ofCluster: false })), ...ofAll.map((each) => ({ ...each, ofCluster: true }))];
   const order: readonly Severity[] = ['problem', 'warning', 'note'];
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
+}
+
+/** Returns the findings for a caller that is no superuser. `facts` must have only the quotas and certificates that it may see. */
+export function evaluateOwnFindings(facts: Pick<HealthInputs, 'status' | 'nowMs' | 'quotas' | 'clientCertificates'>): readonly Finding[] {
+  const ofAll = facts.status.role === 'leader' ? [...refusedWrites(facts), ...quotas(facts)] : [];
+  return [
+    ...ofAll.map((each) => ({ ...each, ofCluster: true })),
+    ...clientCertificates(facts).map((each) => ({ ...each, ofCluster: false })),
+  ];
 }
 
 function bootstrap({ missingInitialMembers }: HealthInputs): Iterable<ReplicaFinding> {
@@ -224,6 +244,20 @@ function* certificates({ certificates: expiries, nowMs }: HealthInputs): Iterabl
   }
 }
 
+function clientCertificates({
+  clientCertificates: inUse = [],
+  nowMs,
+}: Pick<HealthInputs, 'clientCertificates' | 'nowMs'>): ReplicaFinding[] {
+  const due = byRenewal(inUse).filter((each) => expiresSoon(each, nowMs));
+  return due.slice(0, namedMax).map(({ identity, endMs }) => ({
+    severity: 'warning',
+    name: 'client-certificate-ends',
+    problem: `a client uses a certificate for ${identity} that ${endMs <= nowMs ? 'expired' : 'expires'} at ${timeText(endMs)}; after that, it cannot connect again`,
+    remedy:
+      'renew the certificate with `grove tls renew`, copy it to the client, and restart the client so that it connects with the new one',
+  }));
+}
+
 function exposure({ exposures }: HealthInputs): Iterable<ReplicaFinding> {
   return exposures.map((each) => ({ severity: 'warning', ...each }));
 }
@@ -267,7 +301,7 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
   }
 }
 
-function* refusedWrites({ status }: HealthInputs): Iterable<ReplicaFinding> {
+function* refusedWrites({ status }: Pick<HealthInputs, 'status'>): Iterable<ReplicaFinding> {
   const { refusedForDisk, refusedForMemory, shortReplicas } = status;
   if (!refusedForDisk && !refusedForMemory) return;
   const reason = refusedForDisk
@@ -343,13 +377,13 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthI
   };
 }
 
-function* quotas({ quotas: usages }: HealthInputs): Iterable<ReplicaFinding> {
+function* quotas({ quotas: usages }: Pick<HealthInputs, 'quotas'>): Iterable<ReplicaFinding> {
   const tight = usages.flatMap(({ path, quota, count, bytes }) => [
     ...quotaWarnings(path, 'znodes', count, quota.countHard, quota.countSoft),
     ...quotaWarnings(path, 'bytes', bytes, quota.bytesHard, quota.bytesSoft),
   ]);
   tight.sort((one, other) => other.share - one.share);
-  for (const { path, problem } of tight.slice(0, quotasNamed)) {
+  for (const { path, problem } of tight.slice(0, namedMax)) {
     yield {
       severity: 'warning',
       name: 'quota-near-limit',
@@ -357,11 +391,11 @@ function* quotas({ quotas: usages }: HealthInputs): Iterable<ReplicaFinding> {
       remedy: `delete unneeded znodes under this path, or raise the quota (see \`grove quota set ${path} --help\`)`,
     };
   }
-  if (tight.length > quotasNamed) {
+  if (tight.length > namedMax) {
     yield {
       severity: 'warning',
       name: 'quota-near-limit',
-      problem: `${tight.length - quotasNamed} more quotas are near their limits`,
+      problem: `${tight.length - namedMax} more quotas are near their limits`,
       remedy: 'list all quotas with `grove quota list`',
     };
   }

@@ -27,6 +27,9 @@ const THROTTLED_DELAY_MS = 1_000;
 /** The retry delay after other errors. It is short, because another replica can usually serve the call, and a lock must be renewed in time. */
 const FAILOVER_DELAY_MS = 100;
 
+/** The failures that a missing identity can cause. */
+const denials = new WeakMap<CallFailure, FailureDetails>();
+
 export interface FailureDetails {
   /** An ErrorCode value. */
   readonly code: number;
@@ -98,7 +101,17 @@ export function callFailure(facts: FailureDetails): CallFailure {
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
     ...(isFinalCause(cause) && { retryable: false }),
   });
-  return { code, details, status, verdict };
+  const failure = { code, details, status, verdict };
+  if (cause === 'ANONYMOUS_DENIED' || facts.code === ErrorCode.NOAUTH) denials.set(failure, facts);
+  return failure;
+}
+
+/** Adds the reason why the caller's certificate was rejected to a failure that may be due to that. */
+export function withRejection(failure: CallFailure, rejection: string | undefined): CallFailure {
+  const facts = denials.get(failure);
+  if (facts === undefined || rejection === undefined) return failure;
+  const isOnlyCause = facts.code !== ErrorCode.NOAUTH || facts.message === '';
+  return callFailure({ ...facts, cause: 'CERTIFICATE_REJECTED', message: isOnlyCause ? rejection : `${facts.message}; ${rejection}` });
 }
 
 function truncate(text: string): string {

@@ -14,7 +14,7 @@ test('the served methods and their streaming modes match the .proto files', () =
     'grove.v1.CoordinationService': Object.keys(coordinationRoutes(engine, options)),
     'grove.v1.MaintenanceService': Object.keys(maintenanceRoutes(engine, options)).filter((name) => name !== 'SaveSnapshot'),
     'grove.v1.RecipeService': ['Hold', ...recipeMethods],
-    'grove.v1.DiagnosticsService': ['ListSessions', 'ListTraffic', 'Examine', 'RecordBackup', 'Relay'],
+    'grove.v1.DiagnosticsService': ['ListSessions', 'ListTraffic', 'ListRules', 'Examine', 'RecordBackup', 'Relay'],
     'grove.v1.HistoryService': ['GetHistoryInfo', 'PurgeHistory'],
   };
   const streams = {

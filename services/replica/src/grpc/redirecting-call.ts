@@ -1,5 +1,6 @@
 import type { Caller, EngineApi } from '@grove/engine';
 import { GrpcStatus } from '@grove/wire';
+import { withRejection } from './call-failure';
 import type { Call, CallFailure } from './grpc-call';
 
 /** The statuses of CONNECTIONLOSS, OUTCOMEUNKNOWN and OPERATIONTIMEOUT, after which a client should try another replica. */
@@ -23,7 +24,7 @@ export class RedirectingCall implements Call {
   fail(failure: CallFailure): void {
     // GOAWAY precedes the status, so that the first retry already uses a new connection.
     if (unservedStatuses.includes(failure.code) && !this.engine.isReady) this.drainConnection();
-    this.call.fail(failure);
+    this.call.fail(withRejection(failure, this.caller.certificateRejection));
   }
 
   write(message: Uint8Array, written?: () => void): void {

@@ -256,6 +256,8 @@ export class FakeEngine implements EngineApi {
     ephemeralsOf: () => [],
     read: () => null,
     itemOrder: () => undefined,
+    rules: () => [],
+    clientCertificates: () => [],
     isRefusingData: () => false,
     reserveUsedShare: () => 0,
     dataPrefix: () => new Uint8Array(0),

@@ -25,14 +25,16 @@ export function chainValidity({ cert, ca }: Tls): Validity {
   return [...chain.map(validityOf), ...authority].sort(byEnd)[0] ?? { endMs: NEVER_MS, lifetimeMs: NEVER_MS };
 }
 
-function validityOf({ validFrom, validTo }: X509Certificate): Validity {
+type Dates = Pick<X509Certificate, 'validFrom' | 'validTo'>;
+
+export function validityOf({ validFrom, validTo }: Dates): Validity {
   const parsedMs = Date.parse(validTo);
   const endMs = Number.isNaN(parsedMs) ? NEVER_MS : parsedMs;
   return { endMs, lifetimeMs: endMs - (Date.parse(validFrom) || 0) };
 }
 
 /** Returns the reason why the certificate is not currently valid, or null if it is valid. */
-export function whyNotValid({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
+export function whyNotValid({ validFrom, validTo }: Dates, nowMs: number): string | null {
   if (Date.parse(validFrom) > nowMs) return `is not valid until ${timeText(Date.parse(validFrom))}`;
   return Date.parse(validTo) <= nowMs ? `expired at ${timeText(Date.parse(validTo))}` : null;
 }
@@ -45,8 +47,17 @@ export function timeText(ms: number): string {
  * Returns true if a renewal is overdue. Automatic renewals usually happen when a third of the lifetime remains, so they never trigger this.
  * The alerts in deploy/prometheus/rules.yaml use the same thresholds as this function and the next.
  */
-export function expiresSoon({ endMs, lifetimeMs }: Validity, nowMs: number): boolean {
-  return endMs - nowMs < Math.min(21 * dayMs, lifetimeMs / 4);
+export function expiresSoon(validity: Validity, nowMs: number): boolean {
+  return nowMs > renewalMsOf(validity);
+}
+
+/** Returns the certificates, with the one whose renewal is due first at the front. */
+export function byRenewal<T extends Validity>(certificates: readonly T[]): T[] {
+  return certificates.toSorted((one, other) => renewalMsOf(one) - renewalMsOf(other));
+}
+
+function renewalMsOf({ endMs, lifetimeMs }: Validity): number {
+  return endMs - Math.min(21 * dayMs, lifetimeMs / 4);
 }
 
 export function expiresImminently({ endMs, lifetimeMs }: Validity, nowMs: number): boolean {

@@ -1,4 +1,4 @@
-import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy } from '@grove/typescript';
+import { ErrorCode, changePolicy, createPolicy, newUser, readPolicy, type AccessPolicy, type GroveClient } from '@grove/typescript';
 import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/access-policy';
 import type { Context } from '../../client/context';
 import { CliError, hasCode, usageError } from '../../errors/cli-error';
@@ -65,7 +65,13 @@ function withAdministrator({ users, roles, rules }: AccessPolicy, member: string
 
 export async function showPolicy(context: Context): Promise<void> {
   const { terminal } = context;
-  const { policy } = await withPolicy(context, readPolicy);
+  const policy = await withPolicy(context, (client) =>
+    readPolicy(client).then(
+      (read) => read.policy,
+      (error: unknown) => (hasCode(error, ErrorCode.NOAUTH) ? showOwnRules(context, client, error) : Promise.reject(error as Error)),
+    ),
+  );
+  if (policy === undefined) return;
   const users = policy.users.map(({ name, sasl }) => ({ name, sasl: sasl !== undefined }));
   const rules = policy.rules.toSorted((one, other) => one.path.localeCompare(other.path));
   if (context.output === 'json') {
@@ -79,14 +85,27 @@ export async function showPolicy(context: Context): Promise<void> {
       ['ROLE', 'MEMBER'],
       ...policy.roles.flatMap(({ name, members }) => (members.length === 0 ? ['-'] : members).map((member) => [name, member])),
     ],
-    [
-      ['PATH', 'IDENTITY', 'ALLOW', 'DENY'],
-      ...rules.map(({ path, who, allow, deny }) => [path, who, allow?.join() ?? '-', deny?.join() ?? '-']),
-    ],
+    ruleRows(rules),
   ]) {
     terminal.out('\n');
     terminal.out(table(rows));
   }
+}
+
+/** The JSON has a field that a policy lacks, so that `grove access apply` cannot replace the policy with this part of it. */
+async function showOwnRules({ terminal, output }: Context, client: GroveClient, refusal: unknown): Promise<undefined> {
+  const call = { method: 'ListRules', path: '', fields: () => ({}), signal: undefined, isWrite: false } as const;
+  const [{ rules }] = await client.streamCalls.all(call).catch(() => Promise.reject(refusal as Error));
+  const sorted = rules.toSorted((one, other) => one.path.localeCompare(other.path));
+  terminal.out(output === 'json' ? json({ partial: true, rules: sorted }) : table(ruleRows(sorted)));
+  terminal.note('grove: you are not an administrator, so this shows only the rules at the paths that you may read');
+}
+
+function ruleRows(
+  rules: readonly Readonly<{ path: string; who: string; allow?: readonly string[]; deny?: readonly string[] }>[],
+): string[][] {
+  const rows = rules.map(({ path, who, allow = [], deny = [] }) => [path, who, allow.join() || '-', deny.join() || '-']);
+  return [['PATH', 'IDENTITY', 'ALLOW', 'DENY'], ...rows];
 }
 
 export async function applyPolicy(context: Context, file: string): Promise<void> {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   diagnoseCluster,
   highestCommitIndex,
+  isPartial,
   isResponding,
   isUp,
   laggingReplicas,
@@ -33,6 +34,8 @@ export async function check(context: Context): Promise<number> {
   const isHealthy = findings.every(({ severity }) => severity !== 'problem');
   if (context.output === 'json') context.terminal.out(json(asJson(cluster, findings, isHealthy)));
   else context.terminal.out(...findings.flatMap(piecesOf), summaryLine(cluster, findings));
+  if (isPartial(cluster))
+    context.terminal.note('grove: you are not a superuser, so only availability, your quotas and your certificates were checked');
   return isHealthy ? 0 : 1;
 }
 
@@ -56,7 +59,7 @@ export function requireSuperuser({ auth, connection }: Pick<Context, 'auth' | 'c
  * flight are not reported as problems.
  */
 async function pollCluster(context: Context): Promise<ClusterOverview> {
-  let probed = await probeAllReplicas(context);
+  let probed = await probeAllReplicas(context, 'check');
   requireSuperuser(context, probed);
   const committed = highestCommitIndex(probed);
   const overview = (): ClusterOverview => overviewOf(probed, laggingReplicas(probed, committed));
@@ -96,6 +99,7 @@ function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding
 function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], isHealthy: boolean): unknown {
   return {
     ok: isHealthy,
+    ...(isPartial(cluster) && { partial: true }),
     leader: cluster.leader === 0 ? null : cluster.leader,
     findings,
     replicas: cluster.probed.map(({ replica, endpoint, via, status, examination, silence, clientPortFailure }) => ({

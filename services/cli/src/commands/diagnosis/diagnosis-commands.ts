@@ -40,7 +40,7 @@ Each finding has a stable name for scripts, a remedy and a severity:
   PROBLEM  something is failing now
   warning  something will fail soon, or after the next failure
   note     informational
-${superuserHelp}
+${ownViewHelp}
 
 Exit codes: 0 no PROBLEM; 1 at least one PROBLEM, or permission denied.
 
