@@ -48,6 +48,8 @@ func (f TLSFiles) load(caName, certName, keyName string) (*tls.Config, error) {
 			return nil, newError(ErrBadArguments, "", "%s and %s must be a matching pair, with an unencrypted RSA, ECDSA (NIST curves) or Ed25519 key", certName, keyName).causedBy(err)
 		}
 		config.Certificates = []tls.Certificate{pair}
+		// By default, Go withholds a certificate from a CA that the replica does not list, so the replica could not say why it rejects it.
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
 	}
 	return config, nil
 }

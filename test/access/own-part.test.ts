@@ -86,7 +86,7 @@ test("a team closes its own session, but not another team's", async () => {
   for (const force of [[], ['--force']])
     expect(await as('billing', 'session', 'close', String(other), ...force)).toMatchObject({
       code: 1,
-      err: expect.stringContaining('NOAUTH') as string,
+      err: expect.stringContaining('belongs to another identity') as string,
     });
   expect(await as('billing', 'session', 'close', String(own))).toMatchObject({ code: 0, out: `closed session ${own}\n` });
   expect((await as('billing', 'session', 'close', String(own))).err).toContain('does not exist');

@@ -158,7 +158,6 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['access undeny', '/m user:bob'],
     ['access revoke', '/m role:readers'],
     ['access role remove', 'readers'],
-    ['access team add', 'billing --dir DIR/tls'],
     ['access close', ''],
     ['access anonymous', 'on'],
     ['access apply', 'DIR/policy.json'],
@@ -166,9 +165,10 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['access remove', '--force'],
   ];
 
-  /** The commands that contact a cluster, but that do not exit or need a ZooKeeper. */
+  /** The commands that contact a cluster, but that do not exit, or need TLS or a ZooKeeper. */
   const testedElsewhere = [
     ['console', '--port 0'],
+    ['access team add', 'billing --dir DIR/tls'],
     ['migrate run', '--offline --allow unfenced DIR/files'],
     ['migrate verify', 'DIR/files'],
     ['migrate rehearse', 'DIR/files'],

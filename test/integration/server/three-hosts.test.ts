@@ -49,6 +49,10 @@ const script = `
   grove quota set /billing -N 500; cp $billing/client.key first.key
   report repeated bash -ec "$ADD_APPLICATION cmp first.key $billing/client.key"
   report superuser-team grove access team add admin
+  report taken-path grove access team add thief --path /billing -N 5
+  report nested-path grove access team add thief --path /billing/sub
+  grove tls init host1 --dir other-tls > /dev/null 2>&1
+  report other-ca grove access team add foreign --dir other-tls
   report team-adds-team grove --tls-cert $billing/client.crt --tls-key $billing/client.key access team add other
   report team-quota grove --tls-cert $billing/client.crt --tls-key $billing/client.key quota list
   report team-top grove --tls-cert $billing/client.crt --tls-key $billing/client.key top
@@ -95,6 +99,9 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link', 'add', 'l
       /^application: 0 .*export GROVE_ENDPOINTS=host1:7410,.*export GROVE_TLS_KEY=/,
       /^repeated: 0 /,
       /^superuser-team: 2 .*superuser's certificate/,
+      /^taken-path: 1 .*\/billing already has the quota of billing/,
+      /^nested-path: 1 .*\/billing already has the quota of billing/,
+      /^other-ca: 1 .*does not accept the certificate in \S*other-tls.*not trusted/,
       /^team-adds-team: 1 .*only administrators/,
       /^team-quota: 0 .*\/billing 1 - 500 0 - 104857600$/,
       /^team-top: 0 .* \/billing .*not a superuser/,

@@ -60,7 +60,7 @@ function MemberRow({ probed, member, poll }: RowProps): JSX.Element {
         {status === null || status.leader === 0 ? '–' : behind === 0 ? 'up to date' : `${formatCount(behind)} writes behind`}
       </td>
       <td data-label="Disk free">{diskFree === undefined ? '–' : <Bytes count={diskFree} />}</td>
-      <td data-label="Memory">{examination === null ? '–' : <Memory figures={examination.figures} />}</td>
+      <td data-label="Memory">{examination?.figures['memory-bytes'] === undefined ? '–' : <Memory figures={examination.figures} />}</td>
       <td data-label="Clients">{status === null ? '–' : formatCount(status.connections)}</td>
       <td data-label="Version">{status?.version ?? '–'}</td>
       <td data-label="Uptime">{uptimeMs === undefined ? '–' : duration(uptimeMs)}</td>

@@ -67,11 +67,11 @@ export class Diagnosis implements DiagnosisApi {
         const sessionId = tree.sessionSecretMatches(call.sessionId, sha256(call.sessionSecret)) ? call.sessionId : 0;
         const caller = { sessionId, identities: authResult.identities };
         const principal = tree.callers.principalOf(caller);
-        const decide = (isAllowed: boolean, tenant?: Tenant): void => {
+        const decide = (isAllowed: boolean, tenant?: Tenant, message: string = NO_SUPERUSER.message): void => {
           // Audit every denied operation. Audit a permitted operation only if it changes state.
           if (!isAllowed || ['transferLeadership', 'terminateSession', 'recordBackup'].includes(operation))
             authenticator.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
-          done(isAllowed ? null : NO_SUPERUSER, tenant);
+          done(isAllowed ? null : { code: ErrorCode.NOAUTH, message }, tenant);
         };
         const identities = withSessionIdentities(tree, caller);
         const isTenant = TENANT_OPERATIONS.includes(operation) && principal.isAdmitted && isAuthenticated(identityName(identities));
@@ -82,7 +82,9 @@ export class Diagnosis implements DiagnosisApi {
         if (operation !== 'terminateSession') return decide(true, caller);
         // This replica may not know the session's latest login yet.
         context.unary.catchUp(() => {
-          if (context.tree.session(targetSessionId) !== undefined) decide(ownsSession(context.tree, caller, targetSessionId));
+          const foreign = `session ${targetSessionId} belongs to another identity; ask its owner or a superuser to close it`;
+          if (context.tree.session(targetSessionId) !== undefined)
+            decide(ownsSession(context.tree, caller, targetSessionId), caller, foreign);
           else done({ code: ErrorCode.SESSIONEXPIRED, message: `session ${targetSessionId} does not exist` });
         });
       });

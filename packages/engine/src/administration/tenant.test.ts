@@ -9,6 +9,7 @@ const token = (name: string): string => encodeLogin({ userId: '', expiresAtMs: 0
 test.each([
   ['the same certificate', proxy, ['ip:10.0.0.2', 'x509:CN=proxy'], true],
   ['the same token', [token('a')], [...proxy, token('a')], true],
+  ['a shared certificate, before the login', [...proxy, token('a')], proxy, false],
   ['a shared certificate and group', [...proxy, token('a')], [...proxy, token('b')], false],
   ["only the proxy's certificate", proxy, [...proxy, token('b')], false],
   ['a shared address', proxy, ['ip:10.0.0.1'], false],

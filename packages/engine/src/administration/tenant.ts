@@ -1,16 +1,17 @@
 import { Visibility, type ReadCaller, type Tree } from '@grove/tree';
 import { parentOf } from '@grove/wire';
-import { identityName } from '../fairness/identity-name';
+import { identityName, withSessionIdentities } from '../fairness/identity-name';
 
 /** An authenticated caller that is no superuser. It sees its own clients, and the paths that it may read. */
 export type Tenant = ReadCaller;
 
 /**
- * Returns true if the tenant has the identity to which a client is charged. Only that strongest identity counts, because the clients of
- * several teams can share an address, a group or a proxy's certificate.
+ * Returns true if the tenant is itself charged to this identity. Its weaker identities do not count, because several teams can share an
+ * address, a group or a proxy's certificate, and their clients are charged to that until they log in.
  */
 export function ownsIdentity(tree: Tree, tenant: Tenant, name: string): boolean {
-  return isAuthenticated(name) && tree.callers.principalOf(tenant).identities.includes(name);
+  const isOwn = isAuthenticated(name) && name === identityName(withSessionIdentities(tree, tenant));
+  return isOwn && tree.callers.principalOf(tenant).identities.includes(name);
 }
 
 export function ownsSession(tree: Tree, tenant: Tenant, sessionId: number): boolean {

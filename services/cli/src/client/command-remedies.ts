@@ -53,7 +53,7 @@ export function explainForCommand(name: string, context: Pick<Context, 'auth' | 
 /** Returns a remedy if the caller has sent a credential that a replica ignores, instead of rejecting it, if it is wrong. */
 function permissionRemedy({ auth, connection }: Pick<Context, 'auth' | 'connection'>): string | undefined {
   const [users, subject] = [digestUsersOf(auth), subjectOf(connection)];
-  const denied = 'permission denied; see `grove acl get` and `grove access show`';
+  const denied = 'permission denied; see `grove access show`, or ask an administrator to check `grove acl get`';
   if (users !== '')
     return `${denied}, and check the digest password of ${users}. A user of the access policy needs --auth password:USER:PASSWORD`;
   if (subject !== '')

@@ -5,7 +5,7 @@ import { withClient } from './session';
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
-  [ErrorCode.NOAUTH, `only administrators can view or change the access policy; ${LOGIN_HINT}`],
+  [ErrorCode.NOAUTH, `only administrators can read the whole access policy or change it; ${LOGIN_HINT}`],
   [ErrorCode.DATATOOLARGE, 'the policy would exceed the znode size limit (1 MiB by default); use roles and groups to shorten it'],
 ]);
 

@@ -44,7 +44,7 @@ const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove put` to replace its data'],
   [
     ErrorCode.NOAUTH,
-    'permission denied; authenticate with --auth, or compare `grove whoami` with `grove acl get` (of the parent, to create or delete) and `grove access show`',
+    'permission denied; authenticate with --auth, see `grove access show`, or ask an administrator to compare `grove whoami` with `grove acl get` (of the parent, to create or delete)',
   ],
   [ErrorCode.AUTHFAILED, LOGIN_HINT],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],

@@ -254,7 +254,7 @@ function clientCertificates({
     name: 'client-certificate-ends',
     problem: `a client uses a certificate for ${identity} that ${endMs <= nowMs ? 'expired' : 'expires'} at ${timeText(endMs)}; after that, it cannot connect again`,
     remedy:
-      'renew the certificate with `grove tls renew`, copy it to the client, and restart the client so that it connects with the new one',
+      "have the CA's holder renew the certificate with `grove tls renew`, copy it to the client, and restart the client so that it connects with the new one",
   }));
 }
 
@@ -388,7 +388,7 @@ function* quotas({ quotas: usages }: Pick<HealthInputs, 'quotas'>): Iterable<Rep
       severity: 'warning',
       name: 'quota-near-limit',
       problem,
-      remedy: `delete unneeded znodes under this path, or raise the quota (see \`grove quota set ${path} --help\`)`,
+      remedy: `delete unneeded znodes under this path, or have an administrator raise the quota (see \`grove quota set ${path} --help\`)`,
     };
   }
   if (tight.length > namedMax) {

@@ -1,5 +1,6 @@
 import type { HeaderField } from '@grove/http2';
 import {
+  CauseMessage,
   ErrorCode,
   ErrorTrailer,
   GrpcStatus,
@@ -110,7 +111,7 @@ export function callFailure(facts: FailureDetails): CallFailure {
 export function withRejection(failure: CallFailure, rejection: string | undefined): CallFailure {
   const facts = denials.get(failure);
   if (facts === undefined || rejection === undefined) return failure;
-  const isOnlyCause = facts.code !== ErrorCode.NOAUTH || facts.message === '';
+  const isOnlyCause = facts.code !== ErrorCode.NOAUTH || ['', CauseMessage.SUPERUSER_REQUIRED].includes(facts.message);
   return callFailure({ ...facts, cause: 'CERTIFICATE_REJECTED', message: isOnlyCause ? rejection : `${facts.message}; ${rejection}` });
 }
 

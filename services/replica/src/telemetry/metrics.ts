@@ -276,7 +276,11 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
     (g) => g.historyBytes,
   );
   declare('grove_znodes', 'Number of znodes in the tree.', (g) => g.znodes);
-  declare('grove_quotas_exceeded', 'Number of quota limits that are currently exceeded.', (g) => g.quotasExceeded);
+  declare(
+    'grove_quotas_exceeded',
+    'Number of quota limits that are currently exceeded. A hard limit that refuses writes is not exceeded; see grove_quota_used.',
+    (g) => g.quotasExceeded,
+  );
   declare(
     'grove_disk_free_bytes',
     'Free space on the file system that holds the log, in bytes. NaN if unknown.',

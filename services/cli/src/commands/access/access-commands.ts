@@ -69,6 +69,7 @@ The file uses the format that "grove access show --json" prints. Users and revok
 
 const teamHelp = `
 Run it as the superuser, where the certificates of "grove tls init" are. It prints the variables that the team needs.
+It refuses the subtree of another quota, and checks that the cluster accepts the certificate.
 It is safe to repeat: an existing certificate, subtree or quota is kept, and only the limits that you name change.`;
 
 const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;

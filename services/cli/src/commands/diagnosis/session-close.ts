@@ -44,13 +44,13 @@ async function closeSessionsOf(context: Context, user: string, force: boolean): 
 
 /**
  * Invalidates all logins of a user of the access policy, by giving the user a new ID. That also ends watch streams, which have no session.
- * Returns false if there is no such user.
+ * Returns false if there is no such user, or if the caller is no administrator.
  */
 async function revokeLogins(client: GroveClient, name: string): Promise<boolean> {
   try {
     if (!(await readPolicy(client)).policy.users.some((user) => user.name === name)) return false;
   } catch (error) {
-    if (hasCode(error, ErrorCode.NONODE)) return false;
+    if (hasCode(error, ErrorCode.NONODE) || hasCode(error, ErrorCode.NOAUTH)) return false;
     throw error;
   }
   await changeUser(client, name, (user) => ({ ...user, id: randomBytes(8).toString('hex') }));
