@@ -496,6 +496,8 @@ export interface EngineApi extends PeerEvents {
    */
   terminateSession(sessionId: number, force: boolean, done: (result: SessionResult<{ waitMs: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
+  /** Charges a call that starts to wait to the watch budget: `bytes`, and its caller's identities and header. The value releases the charge. */
+  chargeWait(bytes: number, identities: readonly string[], authorization?: Credential): SessionResult<() => void>;
   /** Authenticates a call of HistoryService and catches up with the leader. The caller of this method runs the query. */
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void;
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void;

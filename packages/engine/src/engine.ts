@@ -45,6 +45,7 @@ import { RollbackDetector } from './consensus/rollback-detector';
 import { Context } from './context';
 import type { EngineOptions } from './options';
 import type { DataDirProgress, EnginePorts, PeerChannel, PeerIdentity, PeerStatus } from './ports';
+import { identityName } from './fairness/identity-name';
 import { RETRY_AFTER_MS } from './reads/lease';
 import { REMOVED } from './replica/client-eviction';
 import { failedResponse } from './responses/failed-response';
@@ -378,6 +379,19 @@ export class Engine implements EngineApi {
     }
     context.periodicTasks.onCall();
     return context.watchStreams.open(call, sink);
+  }
+
+  chargeWait(bytes: number, identities: readonly string[], authorization?: Credential): SessionResult<() => void> {
+    if (this.context === null) return this.unavailable();
+    const { watchBudget } = this.context;
+    const release = watchBudget.charge(bytes, identities, authorization, identityName(identities));
+    if (release !== null) return { ok: true, value: release };
+    return { ok: false, code: ErrorCode.THROTTLEDOP, message: watchBudget.refusal, retryAfterMs: RETRY_AFTER_MS };
+  }
+
+  /** See `Tree.releaseFreed`. */
+  releaseFreed(bytesMin: number): boolean {
+    return this.tree?.releaseFreed(bytesMin) === true;
   }
 
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void } {

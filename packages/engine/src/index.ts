@@ -16,4 +16,4 @@ export { bookmarkIntervalMs } from './watches/watch-call';
 export type { Tenant } from './administration/tenant';
 export type { Inspection } from './administration/inspection';
 export type { AuditedOperation, ItemOrder, ItemRef, Principal } from '@grove/tree';
-export { CREATED_PARENTS_MAX } from '@grove/tree';
+export { CREATED_PARENTS_MAX, identityBytes, textBytes } from '@grove/tree';

@@ -52,7 +52,7 @@ export interface EngineOptions {
   readonly identityWindow: number;
   /** Maximum watches per session on this replica. */
   readonly maxWatchesPerSession: number;
-  /** Memory limit for all watches and Watch streams on this replica. If 0, the limit is derived from `memoryMaxBytes`. */
+  /** Memory limit for all watches, streams and waiting calls on this replica. If 0, the limit is derived from `memoryMaxBytes`. */
   readonly maxWatchBytes: number;
   /** Maximum total size of the writes from this replica's clients that are not yet applied. Further writes fail with THROTTLEDOP. */
   readonly maxPendingBytes: number;

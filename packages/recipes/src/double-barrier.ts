@@ -40,7 +40,7 @@ function* joinGroup(member: Participant, members: number, node: Stat, live: Live
     refuse(`the barrier is waiting for ${size} members, not ${members}; every caller must pass the same number`);
   }
   for (;;) {
-    yield* live.until(member.znode, deadlineMs, () => !isWaiting() || canForm());
+    yield* live.until(member.znode, deadlineMs, () => !isWaiting() || canForm(), member.charge);
     if (!isWaiting() || !canForm()) return;
     const paths = [...waiting()].sort(([, one], [, other]) => one - other).map(([path]) => path);
     const group = paths.slice(0, members);
@@ -66,7 +66,7 @@ export function* leaveBarrier(member: Participant, { path, group, waitMs }: Reci
   for (let node = member.peek(); node !== null; node = member.peek()) yield* member.leave(node);
   if (group === 0) return {};
   return yield* barriers.use(path, group, function* (live) {
-    yield* live.until(`group ${group}`, deadlineMs, () => !live.index.groupSizes.has(group));
+    yield* live.until(`group ${group}`, deadlineMs, () => !live.index.groupSizes.has(group), member.charge);
     return { remaining: live.index.groupSizes.get(group) ?? 0 };
   });
 }

@@ -6,6 +6,7 @@ import { childOf, type DetailedList, type PathQueue, type QueueListener } from '
 import type { QueueView } from './path-queues';
 import type { Failure, Result, CallerAuth } from './ports';
 import { fail, runTask, valueOf, type Task } from './task';
+import { chargeWait } from './wait-charge';
 
 /**
  * The minimum interval between two responses. The actual interval grows with the number of lock holders: a list of 10,000 holders is sent
@@ -23,6 +24,7 @@ const NO_BYTES = new Uint8Array(0);
 export class FollowCall implements QueueListener {
   private queue: PathQueue | null = null;
   private timer: TimerHandle | null = null;
+  private releaseCharge: (() => void) | null = null;
   private isDone = false;
   private isReading = false;
   private hasChanges = true;
@@ -48,6 +50,7 @@ export class FollowCall implements QueueListener {
   }
 
   cancel(): void {
+    if (!this.isDone) this.releaseCharge?.();
     this.isDone = true;
     if (this.timer !== null) this.deps.ports.clock.clearTimer(this.timer);
     this.queue?.unsubscribe(this);
@@ -68,6 +71,7 @@ export class FollowCall implements QueueListener {
     const { request, auth, deps } = this;
     const { path } = request;
     const { minZxid } = request.call;
+    this.releaseCharge = chargeWait(deps.ports, 'follower', request, auth);
     // Charge one read to the caller's rate limit, which the reads of a queue bypass.
     const charged = yield* deps.calls.run({ type: 'exists', path, watch: false }, auth, 'any', { allowReadOnly: true });
     if (charged.code === ErrorCode.THROTTLEDOP) fail(charged);

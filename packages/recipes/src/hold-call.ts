@@ -6,13 +6,13 @@ import type { RecipeServiceDeps } from './deps';
 import type { LockNodeRef } from './lock-node-cache';
 import type { CreatedLockNode, IdAlreadyUsed } from './lock-node-creator';
 import { OTHER_SESSION, deriveLockNodeKeys, idProblem, type LockNodeKeys } from './lock-node-keys';
-import { accessVersionOf, childOf, type QueueListener } from './path-queue';
-import type { QueueView } from './path-queues';
+import { accessVersionOf, childOf, type PathQueue, type QueueListener } from './path-queue';
 import { asAuthenticated, type CallerAuth, type Failure, type Result } from './ports';
-import type { QueueSnapshot } from './queue-snapshot';
+import { QueueSnapshot } from './queue-snapshot';
 import { checkForeignSemaphores } from './semaphore-check';
 import { releaseInSession } from './session-release';
 import { TaskFailure, awaiting, check, fail, refuse, valueOf, within, type Task } from './task';
+import { chargeWait } from './wait-charge';
 
 /** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
 const EXEMPT_INTERVAL_MS = 100;
@@ -20,6 +20,8 @@ const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
 const NO_LEADER = { code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' };
+
+const UNREAD = QueueSnapshot.of([], 0, false, 0);
 
 type Found = CreatedLockNode & { readonly isCreated?: true };
 
@@ -38,11 +40,14 @@ class Lost extends Error {}
 export class HoldCall {
   private readonly keys: LockNodeKeys;
   private readonly arrivedMs: number;
+  /** The queue as last read. It is no local variable, because each suspended waiter would then keep its own outdated copy in memory. */
+  private order = UNREAD;
   private isDone = false;
   private holds = false;
   private isExempt = false;
   /** The caller's permissions were checked at this version or a later one. */
   private readonly accessVersion: number;
+  private readonly charge: () => () => void;
 
   constructor(
     private readonly deps: RecipeServiceDeps,
@@ -51,6 +56,7 @@ export class HoldCall {
   ) {
     this.keys = deriveLockNodeKeys(request.path, request.id);
     this.arrivedMs = deps.ports.clock.nowMs();
+    this.charge = () => chargeWait(deps.ports, 'waiter', request, auth, this.auth.caller?.authenticated);
     this.accessVersion = accessVersionOf(deps.ports, deps.ports.engine.diagnosis.stat(request.path));
   }
 
@@ -145,13 +151,16 @@ export class HoldCall {
         : ports.engine.ephemeralsOf(session.sessionId, path).some((each) => each.startsWith(prefix)));
     yield* calls.waitForZxid(token, path, auth, { isExempt: this.isExempt });
     yield* this.checkAccess();
-    const { order } = yield* this.readQueue(token);
-    let name = order.find(keys.prefix);
+    yield* this.readQueue(token);
+    let name = this.order.find(keys.prefix);
     if (name === null && token === 0) {
-      const outcome = yield* request.release ? nodeCreator.consumeId(request, keys, auth) : this.create(order);
+      const outcome = yield* request.release ? nodeCreator.consumeId(request, keys, auth) : this.create();
       if (outcome !== null && 'lockNode' in outcome) return { ...outcome, isCreated: true };
       // The ID was used before, possibly in a call to another replica.
-      if (outcome !== null) name = (yield* this.readQueue(outcome.takenZxid)).order.find(keys.prefix);
+      if (outcome !== null) {
+        yield* this.readQueue(outcome.takenZxid);
+        name = this.order.find(keys.prefix);
+      }
     }
     if (name === null) throw new Lost(token !== 0 ? NODE_GONE : request.release ? RELEASED : ID_ALREADY_USED);
     const znode = childOf(path, name);
@@ -159,13 +168,13 @@ export class HoldCall {
     return { lockNode: { znode, token: stat.czxid, sessionId: stat.ownerSessionId }, confirmation: null };
   }
 
-  private *create(order: QueueSnapshot): Task<CreatedLockNode | IdAlreadyUsed> {
+  private *create(): Task<CreatedLockNode | IdAlreadyUsed> {
     const { request, keys, auth, deps } = this;
     const kind = request.kind ?? 'exclusive';
-    refuse(order.refusal(kind));
-    if (kind !== 'instance' && order.hasForeignPermits) yield* checkForeignSemaphores(deps.calls, request.path, order.zxid, auth);
+    refuse(this.order.refusal(kind));
+    if (kind !== 'instance' && this.order.hasForeignPermits) yield* checkForeignSemaphores(deps.calls, request.path, this.order.zxid, auth);
     return yield* valueOf((done) =>
-      deps.nodeCreator.make({ request, keys, auth, exists: order.exists, isNeeded: () => !this.isDone, done }),
+      deps.nodeCreator.make({ request, keys, auth, exists: this.order.exists, isNeeded: () => !this.isDone, done }),
     );
   }
 
@@ -205,23 +214,24 @@ export class HoldCall {
   /** Returns null once the lock is granted, and the caller's position after `waitMs`. Responding sooner would cost a response per release. */
   private *waitForLock({ token }: LockNodeRef, waitMs: number): Task<{ readonly ahead: number; readonly holder: Uint8Array } | null> {
     const { request, keys, auth, deps } = this;
-    let { order, queue } = yield* this.readQueue(token);
-    if (request.token === 0 && order.hasForeignPermits) {
+    let queue = yield* this.readQueue(token);
+    if (request.token === 0 && this.order.hasForeignPermits) {
       // A permit may have been created between the first check and the lock node.
       yield* checkForeignSemaphores(deps.calls, request.path, token, auth);
-      ({ order, queue } = yield* this.readQueue(token));
+      queue = yield* this.readQueue(token);
     }
     // Only the first call is refused. A node that another library creates later must not cost the caller its lock.
-    const refusal = (): string | null => (request.token === 0 ? order.refusalOf(keys.prefix) : null);
+    const refusal = (): string | null => (request.token === 0 ? this.order.refusalOf(keys.prefix) : null);
     const isWaiting = (): boolean =>
-      (order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null && order.accessVersion <= this.accessVersion;
+      (this.order.aheadOf(keys.prefix) ?? 0) > 0 && refusal() === null && this.order.accessVersion <= this.accessVersion;
     let listener: QueueListener | undefined;
+    const release = isWaiting() ? this.charge() : null;
     try {
       const remainingMs = this.arrivedMs + waitMs - deps.ports.clock.nowMs();
       const subscribe = (done: (failure: Failure | null) => void): void => {
         const onOrder = (next: QueueSnapshot): void => {
           // Ignore a snapshot that was read before this caller's lock node was created.
-          if (next.zxid >= token) order = next;
+          if (next.zxid >= token) this.order = next;
           if (!isWaiting()) done(null);
         };
         queue.subscribe((listener = { onOrder, onFailure: done }), auth);
@@ -229,14 +239,15 @@ export class HoldCall {
       const failure = isWaiting() ? yield* within(deps.ports.clock, remainingMs, subscribe) : null;
       if (failure !== null) fail(failure);
     } finally {
+      release?.();
       if (listener !== undefined) queue.unsubscribe(listener);
     }
-    if (order.accessVersion > this.accessVersion) yield* this.checkAccess();
-    const ahead = order.aheadOf(keys.prefix);
+    if (this.order.accessVersion > this.accessVersion) yield* this.checkAccess();
+    const ahead = this.order.aheadOf(keys.prefix);
     if (ahead === null) throw new Lost(NODE_GONE);
     refuse(refusal());
     if (ahead === 0) return null;
-    const first = { type: 'getData', path: childOf(request.path, order.at(0)?.name ?? ''), watch: false } as const;
+    const first = { type: 'getData', path: childOf(request.path, this.order.at(0)?.name ?? ''), watch: false } as const;
     // The read omits the caller's session, which it would renew.
     const { result } = yield* deps.calls.run(first, { ...auth, session: undefined }, 'any');
     return { ahead, holder: result?.data ?? new Uint8Array(0) };
@@ -249,8 +260,13 @@ export class HoldCall {
     });
   }
 
-  private readQueue(zxid: number): Task<QueueView> {
-    return valueOf((done) => this.deps.queues.readUnchecked(this.request.path, zxid, done));
+  private readQueue(zxid: number): Task<PathQueue> {
+    return valueOf((done) =>
+      this.deps.queues.readUnchecked(this.request.path, zxid, (result) => {
+        if (result.ok) this.order = result.value.order;
+        done(result.ok ? { ok: true, value: result.value.queue } : result);
+      }),
+    );
   }
 
   private *read(path: string, auth: CallerAuth): Task<ResultOf<'getData'>> {

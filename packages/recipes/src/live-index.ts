@@ -69,10 +69,14 @@ export class LiveIndex<I extends Index> {
     }
   }
 
-  /** Waits until `poll` returns true, or until the deadline. Waiters with the same `key` are served in order, and must share the condition. */
-  *until(key: string, deadlineMs: number, poll: () => boolean): Task<void> {
+  /**
+   * Waits until `poll` returns true, or until the deadline. Waiters with the same `key` are served in order, and must
+   * share the condition. `charge` is called only if the call has to wait.
+   */
+  *until(key: string, deadlineMs: number, poll: () => boolean, charge?: () => () => void): Task<void> {
     const { clock } = this.ports;
     if (this.failure === null && !poll() && clock.nowMs() < deadlineMs) {
+      const release = charge?.();
       const group = this.waiters.get(key) ?? new Set();
       const waiter: Waiter = { poll, resume: () => undefined };
       const timer = deadlineMs === Infinity ? null : clock.setTimer(deadlineMs - clock.nowMs(), () => waiter.resume());
@@ -81,6 +85,7 @@ export class LiveIndex<I extends Index> {
       try {
         yield* awaiting<undefined>((resume) => (waiter.resume = () => resume(undefined)));
       } finally {
+        release?.();
         if (timer !== null) clock.clearTimer(timer);
         if (group.delete(waiter) && group.size === 0) this.waiters.delete(key);
       }

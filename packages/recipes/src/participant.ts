@@ -19,6 +19,7 @@ import { UNKNOWN_OUTCOME_CODES, createOwnedNode } from './owned-node';
 import { asAuthenticated, type CallerAuth, type Result, type SessionKey } from './ports';
 import { awaiting, check, fail, refuse, valueOf, type Task } from './task';
 import type { CallDetails } from './tree-calls';
+import { chargeWait } from './wait-charge';
 
 /** A call without an ID gets no znode. */
 type Request = Pick<RecipeRequest<'TakeItem'>, 'path' | 'call'> & { readonly id?: string };
@@ -41,6 +42,8 @@ export class Participant {
   /** The caller's own session, if it has passed one. */
   private readonly own: SessionKey | undefined;
   private confirmation: Confirmation | null = null;
+  /** See `chargeWait`. */
+  readonly charge: () => () => void;
 
   /** `znodeOf` receives the part of the znode's name that is unique to the caller. */
   constructor(
@@ -53,6 +56,7 @@ export class Participant {
     this.keys = deriveLockNodeKeys(path, id);
     this.znode = znodeOf(this.keys.prefix);
     this.arrivedMs = deps.ports.clock.nowMs();
+    this.charge = () => chargeWait(deps.ports, 'waiter', request, auth, this.auth.caller?.authenticated);
     this.own = call.sessionId === 0 ? undefined : { sessionId: call.sessionId, sessionSecret: call.sessionSecret };
   }
 

@@ -13,6 +13,7 @@ export type RecipeServiceEngine = Pick<
   | 'closeSession'
   | 'findSession'
   | 'openWatch'
+  | 'chargeWait'
   | 'policyZxid'
   | 'appliedZxid'
   | 'diagnosis'
@@ -24,6 +25,8 @@ export interface CallerAuth {
   readonly credentials: readonly Credential[];
   /** The caller's own session, whose identities count too. */
   readonly session?: SessionKey | undefined;
+  /** The size of the encoded request, which the decoded request keeps in memory. */
+  readonly requestBytes?: number;
 }
 
 export interface SessionKey {

@@ -167,6 +167,7 @@ export class RecipeTestCluster {
         keepAlive: (...args) => engine.keepAlive(...args),
         closeSession: (...args) => engine.closeSession(...args),
         findSession: (...args) => engine.findSession(...args),
+        chargeWait: (...args) => engine.chargeWait(...args),
         openWatch: (...args) => engine.openWatch(...args),
       },
     });

@@ -25,7 +25,7 @@ export { ACL_BYTES_MAX, ACL_ENTRIES_MAX } from './state/acl-table';
 export { IDENTITIES_MAX, IDENTITY_BYTES_MAX, parseAnyIdentity } from './state/identity';
 export * from './state/request-id-limits';
 export { REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX } from './state/request-ids';
-export { LOGIN_LENGTH_MAX, decodeLogin, encodeLogin, isLogin, withoutReplacedToken } from './state/login';
+export { LOGIN_LENGTH_MAX, decodeLogin, encodeLogin, identityBytes, isLogin, withoutReplacedToken } from './state/login';
 export { redactSessionNames } from './past/redaction';
 export type { Login } from './state/login';
 export { CLOSING_MARKER, KEY_MARKER_PREFIX, ZOOKEEPER_MARKER, isMarker } from './state/session-markers';

@@ -148,6 +148,10 @@ export class Tree {
     return this.state.store.znodeCount;
   }
 
+  get sessionBytes(): number {
+    return this.state.sessions.bytes;
+  }
+
   get sessionCount(): number {
     return this.state.sessions.size;
   }
@@ -403,6 +407,11 @@ export class Tree {
   dataLength(path: string): number {
     const row = this.rowOf(path);
     return row === 0 ? 0 : this.state.store.columns.get(row, Field.dataLength);
+  }
+
+  /** If deletions have freed `bytesMin` since the last release, leaves that memory to the garbage collector and returns true. */
+  releaseFreed(bytesMin: number): boolean {
+    return this.state.store.arena.release(bytesMin);
   }
 
   /** Does a bounded amount of memory defragmentation. Returns true if more remains to be done. */

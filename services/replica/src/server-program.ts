@@ -6,6 +6,7 @@ import { BackgroundThreads } from './process/background-threads';
 import { startIdleMemory } from './process/idle-memory';
 import { runReplica } from './replica-process';
 
-startIdleMemory();
+let engine: Engine | undefined;
+startIdleMemory((bytesMin) => engine?.releaseFreed(bytesMin) === true);
 new BackgroundThreads().watch();
-runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports), createFeatures }, prepareProcess);
+runReplica({ openStores, createEngine: (options, ports) => (engine = new Engine(options, ports)), createFeatures }, prepareProcess);

@@ -52,8 +52,8 @@ export function startingStatus(options: EngineOptions, recovered: Recovered | nu
 }
 
 export function memberStatus(context: Context, lifecycle: Lifecycle): EngineStatus {
-  const { disk, eviction, pressure, raft, tree, watches, watchStreams } = context;
-  const clientBytes = watches.bytes + watchStreams.bytes + watchStreams.backlog.bytes + context.requestMemory.bytes;
+  const { disk, eviction, pressure, raft, requestMemory, sessions, tree, watchBudget, watches, watchStreams } = context;
+  const clientBytes = watches.bytes + watchBudget.callBytes + watchStreams.backlog.bytes + requestMemory.bytes + sessions.streamBytes;
   return {
     replica: context.replica,
     role: raft.role,
@@ -67,7 +67,7 @@ export function memberStatus(context: Context, lifecycle: Lifecycle): EngineStat
     memoryBytes: context.memory.liveBytes + clientBytes,
     memoryMaxBytes: context.options.memoryMaxBytes,
     memoryUsage: context.memory.usage,
-    watchLimitReached: context.watchBudget.hasRefusedRecently,
+    watchLimitReached: watchBudget.hasRefusedRecently,
     refusedForMemory: (pressure.refused & PressureFlag.memory) !== 0,
     refusedForDisk: (pressure.refused & PressureFlag.disk) !== 0,
     shortReplicas: pressure.refused === 0 ? [] : pressure.shortReplicas,

@@ -17,10 +17,16 @@ const HELD_SHARE_MAX = 1.15;
 const HELD_EXTRA_BYTES = 64 * MIB;
 /** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
+/**
+ * The share of the memory limit for sessions and their streams, and the share by which they may exceed the limit, so that clients can
+ * connect to remove data. A session with small identities may use `SMALL_SESSION.factor` times as much, so large tokens lock nobody out.
+ */
+const SESSIONS = { share: 1 / 3, excessShare: 1 / 8, minBytes: 16 * MIB };
+const SMALL_SESSION = { identityBytes: 4 * 1024, factor: 1.5 };
 
 /**
  * Enforces the memory limit for the replicated state. The limit is compared with the tree's own count of bytes in use, because the
- * process's resident memory does not shrink when data is deleted.
+ * process's resident memory includes garbage, and shrinks late after data is deleted.
  */
 export class MemoryLimit {
   /** True if writes that grow the state must be rejected. */
@@ -55,6 +61,20 @@ export class MemoryLimit {
     const fields = { liveBytes, heldBytes, maxBytes, usage: this.usage };
     if (isFull) this.context.host.log('error', 'data has reached the memory limit; writes that add data are rejected', fields);
     else this.context.host.log('info', 'data is below the memory limit again', fields);
+  }
+
+  /** Returns the reason why `count` sessions may not each add identities of `bytes`, or null if they may. */
+  sessionRefusal(bytes: number, count = 1): string | null {
+    const { options, sessions, tree } = this.context;
+    if (options.memoryMaxBytes === 0 || this.measured === null) return null;
+    const { liveBytes, historyBytes, valueBytes, sessionBytes } = this.measured;
+    const freeBytes = Math.max(0, options.memoryMaxBytes - (liveBytes - historyBytes - valueBytes - sessionBytes));
+    const factor = bytes <= SMALL_SESSION.identityBytes ? SMALL_SESSION.factor : 1;
+    const scaledBytes = factor * options.memoryMaxBytes;
+    const maxBytes = Math.min(scaledBytes * SESSIONS.share, freeBytes + scaledBytes * SESSIONS.excessShare);
+    const usedBytes = tree.sessionBytes + sessions.streamBytes;
+    if (usedBytes + count * bytes <= Math.max(maxBytes, factor * SESSIONS.minBytes)) return null;
+    return `sessions use ${Math.round(usedBytes / MIB)} MiB, which is all the memory available to them; close unused sessions, use tokens with fewer groups, or give the replicas more memory (--memory-max-bytes)`;
   }
 
   /** The memory of the znodes at the last poll. */

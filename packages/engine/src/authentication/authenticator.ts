@@ -3,7 +3,7 @@ import { CauseMessage, ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
-import type { Verdict } from '../ports';
+import type { TokenClaims, Verdict } from '../ports';
 import { SUPER_IDENTITY, authFailure, type CallerResult } from './caller';
 import { CertificatesInUse } from './certificates-in-use';
 import { SuperuserGuesses } from './superuser-guesses';
@@ -39,6 +39,8 @@ export class Authenticator {
   /** The sessions whose streams this replica has ended because they stayed anonymous. */
   private readonly overdue = new Set<number>();
   private overdueMax = 0;
+  /** The calls with one token share its login, for as long as the verifier caches the token. */
+  private readonly tokenLogins = new WeakMap<TokenClaims, string>();
   private readonly guesses = new SuperuserGuesses(this.context.clock);
 
   constructor(private readonly context: Context) {}
@@ -203,7 +205,7 @@ export class Authenticator {
           done(failureOf(verdict));
           return;
         }
-        const login = encodeLogin({ ...verdict.verified, userId: '' });
+        const login = this.tokenLogins.getOrInsertComputed(verdict.verified, (claims) => encodeLogin({ ...claims, userId: '' }));
         if (verdict.verified.expiresAtMs <= clock.wallMs()) done(authFailure(EXPIRED));
         else if (login.length > LOGIN_LENGTH_MAX)
           done(

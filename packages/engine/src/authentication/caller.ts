@@ -99,6 +99,11 @@ export class CallerIdentities {
   }
 }
 
+/** Estimates the memory that a call's `authorization` header keeps: its text, its bytes, and their share of a pooled buffer. */
+export function headerBytes(authorization: Credential | undefined): number {
+  return Math.ceil(2.5 * (authorization?.credential.length ?? 0));
+}
+
 export function authFailure(message: string): CallerResult {
   return { ok: false, code: ErrorCode.AUTHFAILED, message };
 }

@@ -1,16 +1,23 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionChange } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
+import type { Caller } from '../api';
+import { headerBytes } from '../authentication/caller';
 import type { Context } from '../context';
 import { SESSION_CLOSING, isClosing } from '../sessions/closing-sessions';
 import { SessionKeepalives } from '../sessions/session-keepalives';
 import { SessionLeadership } from '../sessions/session-leadership';
 import type { SessionConnection } from './session-connection';
 
+/** The memory of an idle Session stream, and of a ZooKeeper connection. */
+const STREAM_BYTES = { grpc: 3_500, zookeeper: 12_000 };
+
 /** Tracks the sessions connected to this replica and reports their activity to the leader. */
 export class HostedSessions {
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
+  /** The estimated memory of the hosted sessions' streams. */
+  streamBytes = 0;
   private readonly hosted = new Map<number, SessionConnection>();
   /** Connections whose session is still starting. */
   private readonly starting = new Set<SessionConnection>();
@@ -62,6 +69,7 @@ export class HostedSessions {
     this.starting.delete(connection);
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
+    this.streamBytes += streamBytesOf(connection.caller) - (older === undefined ? 0 : streamBytesOf(older.caller));
     if (older !== undefined && older !== connection) endAsMoved(older);
     // Record the time at which the open or attach entry was forwarded as the time of the leader's confirmation. The leader accepted the
     // entry after that time, so the confirmation never appears newer than it is, even if this replica applies the entry late.
@@ -74,7 +82,9 @@ export class HostedSessions {
   dropped(connection: SessionConnection): void {
     this.starting.delete(connection);
     this.readOnly.delete(connection);
-    if (this.hosted.get(connection.sessionId) === connection) this.hosted.delete(connection.sessionId);
+    if (this.hosted.get(connection.sessionId) !== connection) return;
+    this.hosted.delete(connection.sessionId);
+    this.streamBytes -= streamBytesOf(connection.caller);
   }
 
   /** `readyIndex` is the commit index when this replica became ready to lead. */
@@ -163,6 +173,10 @@ export class HostedSessions {
   private all(): SessionConnection[] {
     return [...this.hosted.values(), ...this.readOnly, ...this.starting];
   }
+}
+
+function streamBytesOf(caller: Caller | undefined): number {
+  return STREAM_BYTES[caller?.protocol ?? 'grpc'] + headerBytes(caller?.authorization);
 }
 
 function endAsMoved(connection: SessionConnection): void {

@@ -322,7 +322,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.phase = 'starting';
     const { zookeeperId } = this.options;
     this.logIn(allowReadOnly, (identities) => {
-      if (zookeeperId === undefined) this.start.attach(sessionId, secret, lastZxidSeen, identities);
+      const overLimit = this.context.sessionAdmission.growthRefusal(sessionId, identities);
+      if (overLimit !== null) this.end(ErrorCode.THROTTLEDOP, overLimit);
+      else if (zookeeperId === undefined) this.start.attach(sessionId, secret, lastZxidSeen, identities);
       else this.start.attachImported(zookeeperId, lastZxidSeen, identities);
     });
   }

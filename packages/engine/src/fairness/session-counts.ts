@@ -16,7 +16,8 @@ interface Holder {
 export class SessionCounts {
   private readonly holders = new Map<string, Holder>();
   private readonly holderOf = new Map<number, Holder>();
-  private opening = 0;
+  /** The number of sessions that this replica is opening. */
+  opening = 0;
   /** The holder that most recently had more than half of `maxSessions`. */
   private dominant: Holder | null = null;
 

@@ -42,7 +42,7 @@ class Replica {
       options: { maxBacklogBytes: Infinity },
       tree,
       callers: new CallerIdentities(defaultEngineOptions),
-      watchBudget: { admits: () => true },
+      watchBudget: { charge: () => () => undefined },
       fairness: { rateRefusal: () => null },
       lease: { allowsLocalReads: () => true },
       values: { activate: () => tree.keepValues() },

@@ -109,8 +109,11 @@ test.each(routes)('watch memory is limited, and is freed on disconnect: %s', (_,
   // A watch that is already set costs nothing, and a session with few watches is still served.
   expect(client.do(operation(pathOf(0, 10_000))).code).not.toBe(ErrorCode.THROTTLEDOP);
   expect(other.do(addWatch('/lock')).code).toBe(0);
-  other.disconnect();
-  client.disconnect();
+  // The streams count too, so both clients connect again, without their watches.
+  for (const each of [other, client]) {
+    each.disconnect();
+    each.attach(1);
+  }
   expect(memoryBytes()).toBe(before);
 });
 

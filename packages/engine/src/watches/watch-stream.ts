@@ -19,7 +19,7 @@ import { bookmarkIntervalMs, requiredZxidOf, watchOf } from './watch-call';
 import type { WatchStreams } from './watch-streams';
 
 /** Estimated memory overhead of a stream, including the front end's objects. */
-const STREAM_BYTES = 2 * 1024;
+const STREAM_BYTES = 4_500;
 /** The cost of a response, in history records examined. The work of one tick therefore sends about 4 MiB at most. */
 const BYTES_PER_WORK = 200;
 /** Interval between checks of a session's identities, whose changes are not in the history. */
@@ -33,9 +33,9 @@ const NOT_AVAILABLE = 'the requested events are no longer available';
  * if no replica's history reaches back.
  */
 export class WatchStream implements ReplayClient {
-  /** Bytes charged to the watch budget, and the identity to which they are charged. */
+  /** Bytes charged to the watch budget, besides those of the caller's identities. */
   readonly bytes: number;
-  identity = '';
+  releaseCharge: (() => void) | null = null;
   readonly reader: ReadCaller;
   /** The next history position to examine, or -1 until the stream has started. */
   position = -1;

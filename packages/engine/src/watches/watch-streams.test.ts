@@ -41,7 +41,7 @@ class Watched {
       requestFlush: () => (this.isFlushRequested = true),
       tree: this.tree,
       callers: new CallerIdentities(defaultEngineOptions),
-      watchBudget: { admits: () => true },
+      watchBudget: { charge: () => () => undefined },
       fairness: { rateRefusal: () => null },
       lease: { allowsLocalReads: () => this.isFresh },
       values: { activate: () => undefined },

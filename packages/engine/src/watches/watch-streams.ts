@@ -23,14 +23,11 @@ const SWEPT_PER_MS = 50;
 
 /** Implements the Watch RPC: admits streams, and decides which are served in a tick. A stream without work is served only by its timer. */
 export class WatchStreams {
-  /** Memory used by the open streams in bytes, not counting their unread responses. */
-  bytes = 0;
   readonly backlog = new StreamBacklog(this.context.options.maxBacklogBytes);
   readonly index = new StreamIndex((stream) => this.wake(stream));
   /** The work done for the current queue in this tick. */
   work = 0;
   readonly streams = new Set<WatchStream>();
-  private readonly streamsByIdentity = new Map<string, number>();
   /** The streams that have work. Those that are far behind have their own queue, so that they do not delay the events of the others. */
   private readonly live = new Set<WatchStream>();
   private readonly behind = new Set<WatchStream>();
@@ -76,16 +73,14 @@ export class WatchStreams {
     const identities = stream.hasSessionSecret ? withSessionIdentities(tree, reader) : reader.identities;
     const name = identityName(identities);
     const opener = call.opener?.authenticated ?? call.opener?.identities;
-    stream.identity = opener !== undefined && (name === '' || name === SUPER_IDENTITY) ? identityName(opener) : name;
-    const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
-    if (!watchBudget.admits(stream.bytes, ownStreams, stream.identity)) return stream.fail(ErrorCode.THROTTLEDOP, watchBudget.refusal);
+    const identity = opener !== undefined && (name === '' || name === SUPER_IDENTITY) ? identityName(opener) : name;
+    stream.releaseCharge = watchBudget.charge(stream.bytes, reader.identities, call.caller?.authorization, identity);
+    if (stream.releaseCharge === null) return stream.fail(ErrorCode.THROTTLEDOP, watchBudget.refusal);
+    this.streams.add(stream);
     const overRate = fairness.rateRefusal(identities);
     if (overRate !== null) return stream.fail(ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
     const fault = faultOf(call, tree);
     if (fault !== null) return stream.fail(ErrorCode.BADARGUMENTS, fault);
-    this.streams.add(stream);
-    this.streamsByIdentity.set(stream.identity, ownStreams + 1);
-    this.bytes += stream.bytes;
     if (stream.requestedValues !== 0 || call.initialState === true) values.activate();
     commits.onWatch();
     const requiredZxid = requiredZxidOf(call);
@@ -184,10 +179,7 @@ export class WatchStreams {
     this.behind.delete(stream);
     this.timers.clear(stream);
     this.index.remove(stream);
-    this.bytes -= stream.bytes;
-    const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
-    if (ownStreams > 1) this.streamsByIdentity.set(stream.identity, ownStreams - 1);
-    else this.streamsByIdentity.delete(stream.identity);
+    stream.releaseCharge?.();
   }
 
   /** Ends the streams for which `isEnded` returns true. Their clients can resume from their cursors (P7). */

@@ -77,8 +77,11 @@ function* claimNext(worker: Participant, request: Request, node: Stat, live: Liv
     const skip = Math.min(SKIP_MAX, (losses * losses) >> 1);
     let delayMs = 0;
     try {
-      yield* live.until('item', deadlineMs, () =>
-        reserve(diagnosis.itemOrder(path)?.reserve(diagnosis.clusterTimeMs(), skip, retriesOnly())),
+      yield* live.until(
+        'item',
+        deadlineMs,
+        () => reserve(diagnosis.itemOrder(path)?.reserve(diagnosis.clusterTimeMs(), skip, retriesOnly())),
+        worker.charge,
       );
       let [item] = reserved;
       if (item === undefined) return;

@@ -106,6 +106,8 @@ export class ByteArena {
   private sourceView: DataView = new DataView(new ArrayBuffer(0));
   /** Total size of all slabs, including unused space. */
   reservedBytes = 0;
+  /** The largest `reservedBytes` since the last release. */
+  private peakBytes = 0;
 
   /** Total size of the allocated blocks. Iterates over all slabs, so avoid calling it on the hot path. */
   get usedBytes(): number {
@@ -121,6 +123,14 @@ export class ByteArena {
   /** Total size of the empty slabs in the pool. */
   get pooledBytes(): number {
     return this.pool.length * SLAB_BYTES;
+  }
+
+  /** If the arena has shrunk by `bytesMin` since the last release, leaves its empty slabs to the garbage collector and returns true. */
+  release(bytesMin: number): boolean {
+    if (this.peakBytes - this.reservedBytes + this.pooledBytes < bytesMin) return false;
+    for (const slab of this.pool.splice(0)) this.drop(slab);
+    this.peakBytes = this.reservedBytes;
+    return true;
   }
 
   /**
@@ -264,9 +274,7 @@ export class ByteArena {
     }
     const slab = this.slabOf(reference);
     if (length > CLASSED_BYTES_MAX) {
-      this.slabs[slab.number] = undefined;
-      this.freeNumbers.push(slab.number);
-      this.reservedBytes -= slab.bytes.length;
+      this.drop(slab);
       return;
     }
     const offset = this.offsetOf(reference);
@@ -334,18 +342,20 @@ export class ByteArena {
     const slab = new Slab(number, new Uint8Array(byteLength));
     this.slabs[number] = slab;
     this.reservedBytes += byteLength;
+    this.peakBytes = Math.max(this.peakBytes, this.reservedBytes);
     return slab;
   }
 
   /** Returns an empty slab to the pool, or releases it if the pool is full. The slab must not be in any size class list. */
   private retire(slab: Slab): void {
-    if (this.pool.length < POOLED_SLABS_MAX) {
-      this.pool.push(slab);
-    } else {
-      this.slabs[slab.number] = undefined;
-      this.freeNumbers.push(slab.number);
-      this.reservedBytes -= slab.bytes.length;
-    }
+    if (this.pool.length < POOLED_SLABS_MAX) this.pool.push(slab);
+    else this.drop(slab);
+  }
+
+  private drop(slab: Slab): void {
+    this.slabs[slab.number] = undefined;
+    this.freeNumbers.push(slab.number);
+    this.reservedBytes -= slab.bytes.length;
   }
 
   private list(slab: Slab): void {

@@ -38,7 +38,7 @@ export class SessionExecutor {
     const payload = decodeMessage('peer.SessionOpened', entry.buffer, entry.operationStart, entry.operationEnd);
     if (payload === null || payload.timeoutMs < 1 || payload.secretHash.length !== SECRET_HASH_BYTES) return ErrorCode.MARSHALLINGERROR;
     const identities = this.keptOf(payload.identities, 0);
-    this.add(zxid, payload.timeoutMs, payload.secretHash).setIdentities(identities, NO_IDENTITIES, this.state.hasher);
+    this.state.sessions.setIdentities(this.add(zxid, payload.timeoutMs, payload.secretHash), identities, NO_IDENTITIES);
     return ErrorCode.OK;
   }
 
@@ -74,7 +74,7 @@ export class SessionExecutor {
     // Anyone can derive an imported session's password, so its identities end with the connection, as they do in ZooKeeper.
     const kept = session.zookeeperId === null ? withoutReplacedToken(session.addedIdentities, identities) : this.closingMarkerOf(session);
     const added = superuser === null ? kept : withSuperuser(kept, superuser);
-    session.setIdentities(this.keptOf(identities, added.length), added, this.state.hasher);
+    sessions.setIdentities(session, this.keptOf(identities, added.length), added);
     sessions.changed(session);
     this.changes.push({ type: 'attached', sessionId, generation: session.generation });
     return ErrorCode.OK;
@@ -104,7 +104,7 @@ export class SessionExecutor {
       return ErrorCode.BADARGUMENTS;
     }
     this.saver?.beforeSessionChange(session);
-    session.setIdentities(withoutReplacedToken(session.connectionIdentities, identities), added, this.state.hasher);
+    this.state.sessions.setIdentities(session, withoutReplacedToken(session.connectionIdentities, identities), added);
     this.state.sessions.changed(session);
     this.changes.push({ type: 'authenticated', sessionId: entry.sessionId });
     return ErrorCode.OK;

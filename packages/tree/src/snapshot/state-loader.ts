@@ -297,7 +297,7 @@ export class StateLoader {
     session.generation = generation;
     session.lastSequence = lastSequence;
     const connection = readIdentities(reader);
-    session.setIdentities(connection, readIdentities(reader), state.hasher);
+    state.sessions.setIdentities(session, connection, readIdentities(reader));
     session.answers.firstSequence = reader.varint();
     for (let count = reader.varint(); count > 0; count -= 1) {
       const code = reader.int32();

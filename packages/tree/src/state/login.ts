@@ -1,3 +1,5 @@
+import { textBytes } from '../watch-table';
+
 /**
  * The result of authenticating with a password, token or Kerberos ticket. A login is encoded as a single string, so that all of its identities expire
  * together. That string is written to the Raft log and stored among the identities of a session or call. The string consists of a
@@ -18,6 +20,20 @@ export interface Login {
 const PREFIX = 'login:';
 /** Maximum length of an encoded login, in characters. Enough for a token with a few hundred groups. */
 export const LOGIN_LENGTH_MAX = 16_384;
+
+/** The heap bytes for each name in a resolved principal, and the average number of copies of its text. */
+const COSTS = { login: { nameBytes: 35, copies: 2 }, other: { nameBytes: 70, copies: 1.3 } };
+
+/** Estimates the memory that a caller's identities keep, including the principal that is resolved from them. */
+export function identityBytes(identities: readonly string[]): number {
+  let bytes = 0;
+  for (const identity of identities) {
+    const { nameBytes, copies } = isLogin(identity) ? COSTS.login : COSTS.other;
+    bytes += nameBytes + Math.ceil(copies * textBytes(identity));
+    for (let at = identity.indexOf('\n'); at >= 0; at = identity.indexOf('\n', at + 1)) bytes += nameBytes;
+  }
+  return bytes;
+}
 
 export function isLogin(identity: string): boolean {
   return identity.startsWith(PREFIX);

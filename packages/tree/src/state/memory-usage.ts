@@ -2,8 +2,6 @@ import { ROW_BYTES } from '../memory/znode-columns';
 import type { TreeMemory } from '../types';
 import type { TreeState } from './tree-state';
 
-/** Estimated size of a session without stored responses: its objects, its secret and its entries in the session and timeout maps. */
-const SESSION_BYTES = 1_000;
 /** Overhead factor for stored responses, whose arrays grow by doubling. */
 const RESPONSES_FACTOR = 2;
 /** Estimated overhead of a request ID: its share of the index and of unused space in its segment. */
@@ -13,16 +11,17 @@ const ACL_BYTES = 100;
 
 /** Estimates the tree's memory usage. `valueBytes` is the size of the cache of recently changed values. */
 export function estimateMemory(
-  { store, sessions, requestIds, largeResponses, history, queues }: TreeState,
+  { store, sessions, requestIds, largeResponses, history, queues, quotas }: TreeState,
   valueBytes: number,
 ): TreeMemory {
   const { columns, arena, index, acls } = store;
-  const sessionBytes = sessions.size * SESSION_BYTES;
+  const sessionBytes = sessions.bytes;
   const responseBytes = sessions.storedResponses.bytes * RESPONSES_FACTOR;
-  const requestIdBytes = requestIds.heldBytes + largeResponses.heldBytes + (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES;
+  const requestIdBytes = requestIds.heldBytes + largeResponses.heldBytes + requestIds.count * REQUEST_ID_BYTES + largeResponses.columnBytes;
   const overheadBytes =
     index.reservedBytes +
     queues.bytes +
+    quotas.heldBytes +
     sessionBytes +
     responseBytes +
     requestIdBytes +

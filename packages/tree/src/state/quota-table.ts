@@ -19,6 +19,10 @@ import type { ZnodeStore } from './znode-store';
 /** Maximum number of quotas. */
 export const QUOTAS_MAX = 10_000;
 
+/** The objects of an entry, and the size of its paths as a multiple of the quota's path. */
+const ENTRY_BYTES = 1_000;
+const PATH_COPIES = 7;
+
 const { imul } = Math;
 const SLASH = 0x2f;
 const HASH_BASIS = 0x811c9dc5 | 0;
@@ -65,6 +69,11 @@ export class QuotaTable {
 
   get size(): number {
     return this.byPath.size;
+  }
+
+  /** Estimates the memory of the entries. Iterates over all of them. */
+  get heldBytes(): number {
+    return this.byPath.values().reduce((bytes, { root }) => bytes + ENTRY_BYTES + PATH_COPIES * root.bytes.length, 0);
   }
 
   get(path: string): QuotaEntry | undefined {

@@ -221,6 +221,11 @@ export class RequestIds {
     return recordsOf(this.heldSegments(), this.oldestPosition, this.nextPosition);
   }
 
+  /** The memory of the segments' columns, which is significant if large responses leave most of their rows unused. */
+  get columnBytes(): number {
+    return this.segments.length * SEGMENT_RECORDS * RECORD_BYTES;
+  }
+
   heldSegments(): readonly RequestIdSegment[] {
     return this.segments.slice();
   }

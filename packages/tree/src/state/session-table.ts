@@ -1,12 +1,16 @@
 import type { SessionView } from '../types';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { zookeeperIdIn } from './imported-secret';
+import { identityBytes } from './login';
 import { ResponseMemory, StoredResponses } from './stored-responses';
 
 const NO_IDENTITIES: readonly string[] = [];
 
 /** Size of the SHA-256 hash of a session secret. */
 export const SECRET_HASH_BYTES = 32;
+
+/** Estimated size of a session without identities and stored responses: its objects, its secret and its entries in maps. */
+const SESSION_BYTES = 750;
 
 /** The replicated state of a client session. The session's ephemeral znodes form a linked list, in creation order. */
 export class Session implements SessionView {
@@ -152,6 +156,7 @@ export interface SessionSaver {
 export class SessionTable {
   /** Tracks the memory used by the stored responses of all sessions. The byte count is the same on every replica. */
   readonly storedResponses = new ResponseMemory();
+  private identityBytes = 0;
   private readonly byId = new Map<number, Session>();
   private readonly byZookeeperId = new Map<bigint, Session>();
   private readonly dirty: Session[] = [];
@@ -165,6 +170,11 @@ export class SessionTable {
 
   get size(): number {
     return this.byId.size;
+  }
+
+  /** The estimated memory of all sessions, without their stored responses. */
+  get bytes(): number {
+    return this.size * SESSION_BYTES + this.identityBytes;
   }
 
   get(id: number): Session | undefined {
@@ -198,6 +208,12 @@ export class SessionTable {
     return session;
   }
 
+  setIdentities(session: Session, connection: readonly string[], added: readonly string[]): void {
+    this.identityBytes -= identityBytes(session.identities);
+    session.setIdentities(connection, added, this.hasher);
+    this.identityBytes += identityBytes(session.identities);
+  }
+
   /** Restores ID order after sessions were loaded from a snapshot. */
   sort(): void {
     const sorted = [...this.byId.values()].sort((a, b) => a.id - b.id);
@@ -220,6 +236,7 @@ export class SessionTable {
     session.answers.prune(session.lastSequence, this.sum);
     this.sum.subtract(session.itemLow, session.itemHigh);
     session.ended = true;
+    this.identityBytes -= identityBytes(session.identities);
     this.byId.delete(session.id);
     if (session.zookeeperId !== null) this.byZookeeperId.delete(session.zookeeperId);
     this.last = undefined;

@@ -1,11 +1,15 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 
-const ENTRIES_MAX = 10_000;
+/** The cache holds about 10,000 ordinary credentials, or 200 tokens with 200 groups each. */
+const BYTES_MAX = 6 * 1024 * 1024;
+const ENTRY_BYTES = 400;
 /** Maximum number of calls from one client address that may wait for a credential check. Each waiting call keeps its request in memory. */
 const WAITING_MAX = 10_000;
 
 export const BUSY = { type: 'unavailable', reason: 'too many credential checks are queued on this replica' } as const;
+
+type Valid<Verified> = Extract<Verdict<Verified>, { readonly type: 'valid' }>;
 
 interface RunningCheck<Verified> {
   readonly verdict: Promise<Verdict<Verified>>;
@@ -19,9 +23,13 @@ interface RunningCheck<Verified> {
  */
 export class CredentialCache<Verified> {
   private readonly secret = randomBytes(32);
-  private valid = new Map<string, Verdict<Verified>>();
+  private valid = new Map<string, Valid<Verified>>();
+  private validBytes = 0;
   private readonly inFlight = new Map<string, RunningCheck<Verified>>();
   private readonly waiting = new Map<string, number>();
+
+  /** `bytesOf` estimates the memory of a verified value. */
+  constructor(private readonly bytesOf: (verified: Verified) => number = () => 0) {}
 
   isFull(address: string): boolean {
     return (this.waiting.get(address) ?? 0) >= WAITING_MAX;
@@ -54,9 +62,7 @@ export class CredentialCache<Verified> {
       running?.verdict ??
       check(() => callers.some((isCallerWaiting) => isCallerWaiting())).then((verdict) => {
         this.inFlight.delete(key);
-        if (verdict.type === 'valid') valid.set(key, verdict);
-        const [oldest] = valid.size > ENTRIES_MAX ? valid.keys() : [];
-        if (oldest !== undefined) valid.delete(oldest);
+        if (verdict.type === 'valid' && valid === this.valid) this.remember(key, verdict);
         return verdict;
       });
     this.inFlight.set(key, { verdict: checked, callers });
@@ -65,6 +71,16 @@ export class CredentialCache<Verified> {
       this.count(address, -1);
       done(verdict);
     });
+  }
+
+  private remember(key: string, verdict: Valid<Verified>): void {
+    this.valid.set(key, verdict);
+    this.validBytes += ENTRY_BYTES + this.bytesOf(verdict.verified);
+    for (const [oldest, { verified }] of this.valid) {
+      if (this.validBytes <= BYTES_MAX) break;
+      this.valid.delete(oldest);
+      this.validBytes -= ENTRY_BYTES + this.bytesOf(verified);
+    }
   }
 
   private count(address: string, more: number): void {
@@ -76,5 +92,6 @@ export class CredentialCache<Verified> {
   /** Clears the cache. Checks that are still in progress will not add their results to the cleared cache. */
   clear(): void {
     this.valid = new Map();
+    this.validBytes = 0;
   }
 }

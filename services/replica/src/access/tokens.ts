@@ -1,4 +1,4 @@
-import type { TokenClaims, Verdict } from '@grove/engine';
+import { identityBytes, type TokenClaims, type Verdict } from '@grove/engine';
 import type { Logger } from '../telemetry';
 import type { JWTVerifyGetKey, JWTVerifyOptions, JWTVerifyResult } from 'jose';
 import type { TokenSettings } from '../configuration/access';
@@ -26,7 +26,7 @@ const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's k
 
 /** Authenticates JSON Web Tokens, using `jose`. */
 export class TokenVerifier {
-  private readonly verdicts = new CredentialCache<TokenClaims>();
+  private readonly verdicts = new CredentialCache<TokenClaims>(({ identities }) => identityBytes(identities));
   private readonly queue = new FairQueue(QUEUED_PER_ADDRESS_MAX, WAITING_MAX);
   private readonly issuers: readonly IssuerKeys[];
 

@@ -223,7 +223,7 @@ export const settingGroups = {
     ),
     'watches-max-bytes': engineNumber(
       { option: 'maxWatchBytes', min: 0, max: 64 * gibibyte },
-      'Memory limit for all watches and Watch streams on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), but at least 16 MiB and at most 1 GiB.',
+      'Memory limit for all watches, Watch and FollowHolders streams, and waiting lock, queue and barrier calls on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), but at least 16 MiB and at most 1 GiB.',
     ),
     'pending-max-bytes': engineNumber(
       { option: 'maxPendingBytes', min: 1024 * 1024, max: 4 * gibibyte },

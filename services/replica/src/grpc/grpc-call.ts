@@ -345,6 +345,8 @@ class SingleRequest implements CallHandler {
       return;
     }
     const opened = this.open(this.request, this.call, { ...this.call.caller, presence: this.presence });
+    // A stream must not keep its request in memory.
+    this.request = EMPTY_MESSAGE;
     if (this.isGone) opened?.onClose();
     else this.opened = opened;
   }

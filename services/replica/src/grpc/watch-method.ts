@@ -36,7 +36,8 @@ class WatchStream implements WatchSink {
 
   constructor(
     private readonly call: Call,
-    { call: options, ...request }: RequestOf<'Watch'>,
+    // The unused request ID is a view of the request, which the stream must not keep in memory.
+    { call: { requestId: _unused, ...options }, ...request }: RequestOf<'Watch'>,
     engine: EngineApi,
     private readonly metrics: Metrics,
     private readonly closed: () => void,

@@ -5,7 +5,7 @@ const QUIET = { cpuMs: 5, activeMs: 5, pageFaults: 0 };
 const GROWING = { ...QUIET, pageFaults: 1_000 };
 const BUSY = { cpuMs: 500, activeMs: 500, pageFaults: 1_000 };
 
-function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, hasAllocator = true } = {}) {
+function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, hasAllocator = true, freedBytes = 0 } = {}) {
   const calls: string[] = [];
   const heap = { bytes: heapBytes };
   const total = { cpuMs: 0, activeMs: 0, pageFaults: 10_000 };
@@ -16,6 +16,11 @@ function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, h
       // Long enough to make the next second look busy.
       total.cpuMs += 100;
       total.activeMs += 100;
+    },
+    releaseFreed: (bytesMin) => {
+      const isReleased = freedBytes >= bytesMin;
+      if (isReleased) freedBytes = 0;
+      return isReleased;
     },
     usage: () => ({ ...total }),
     heapBytes: () => heap.bytes,
@@ -65,6 +70,16 @@ test.each([
   pass(busySeconds, BUSY);
   expect(pass(delaySeconds - 1, GROWING)).not.toContain('collect');
   expect(pass(1, GROWING)).toContain('collect');
+});
+
+test.each([
+  ['returns the memory of a large deletion once, although the process is large', { freedBytes: 140 * MIB }, ['collect', 'trim']],
+  ['does not pause a large process for a small deletion', { freedBytes: MIB }, []],
+  ['does not collect a very large heap after a deletion', { freedBytes: 140 * MIB, heapBytes: 500 * MIB }, []],
+])('%s', (_, options, calls) => {
+  const { pass } = setUp({ ...options, residentBytes: () => 2_000 * MIB });
+  expect(pass(60, BUSY)).toEqual(['busy']);
+  expect(pass(60)).toEqual(calls);
 });
 
 function outOfDescriptors(): number {

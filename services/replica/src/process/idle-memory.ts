@@ -22,6 +22,8 @@ const GARBAGE_BYTES_MIN = 4 * MIB;
 /** Collecting and trimming block the event loop in proportion to these sizes, so a larger process skips them. */
 const HEAP_BYTES_MAX = 32 * MIB;
 const RESIDENT_BYTES_MAX = 256 * MIB;
+/** After deletions have freed this much, a process of any size returns it, unless its heap would take too long to collect. */
+const FREED = { bytesMin: 32 * MIB, heapBytesMax: 128 * MIB };
 
 /** Totals since the start of the process. */
 interface Usage {
@@ -35,6 +37,8 @@ export interface IdleMemoryDeps {
   readonly allocator: Allocator | null;
   /** Runs a major garbage collection. */
   collect(): void;
+  /** If deletions have freed `bytesMin`, leaves that memory to the garbage collector and returns true. */
+  releaseFreed(bytesMin: number): boolean;
   usage(): Usage;
   /** Returns the used size of V8's old generation. */
   heapBytes(): number;
@@ -51,6 +55,7 @@ export class IdleMemory {
   private releasedFaults = 0;
   private collectedBytes = 0;
   private secondsUntilCollection = 0;
+  private isTrimDue = false;
 
   constructor(private readonly deps: IdleMemoryDeps) {
     this.usage = deps.usage();
@@ -69,6 +74,7 @@ export class IdleMemory {
       this.become('busy');
       this.secondsUntilCollection = Math.min(COLLECTION_GAP_SECONDS_MAX, this.secondsUntilCollection + COLLECTION_GAP_SECONDS);
     }
+    if (this.quietSeconds >= IDLE_SECONDS) this.returnFreed();
     if (this.quietSeconds < IDLE_SECONDS || usage.pageFaults - this.releasedFaults < PAGE_FAULTS_MIN) return;
     this.releasedFaults = usage.pageFaults;
     if (!this.isSmall()) return;
@@ -76,6 +82,14 @@ export class IdleMemory {
     if (this.secondsUntilCollection === 0) this.collectGarbage();
     this.deps.allocator?.trim();
     // Releasing memory is not load.
+    this.usage = this.deps.usage();
+  }
+
+  /** Trims one second after the collection, because V8 frees buffers in the background. */
+  private returnFreed(): void {
+    if (this.isTrimDue) this.deps.allocator?.trim();
+    this.isTrimDue = this.deps.heapBytes() <= FREED.heapBytesMax && this.deps.releaseFreed(FREED.bytesMin);
+    if (this.isTrimDue) this.deps.collect();
     this.usage = this.deps.usage();
   }
 
@@ -101,8 +115,9 @@ export class IdleMemory {
   }
 }
 
-export function startIdleMemory(): void {
+export function startIdleMemory(releaseFreed: IdleMemoryDeps['releaseFreed']): void {
   const memory = new IdleMemory({
+    releaseFreed,
     allocator: openAllocator(process.env),
     // Only a context that is created after `--expose-gc` was set has this function.
     collect: runInNewContext('gc') as () => void,

@@ -27,12 +27,12 @@ type Serve<M extends MethodName> = (request: RequestOf<M>, auth: CallerAuth, rep
 /** Implements a unary RPC that stops when its caller disconnects. Its latency is not recorded, because that includes waiting for others. */
 function blockingMethod<M extends 'Hold' | RecipeMethod>(name: M, serve: Serve<M>, metrics: Metrics): Method {
   return singleRequest((bytes, call, caller) => {
-    const request: RequestOf<M> | null = decodeMessage(`${name}Request`, bytes);
+    const request: RequestOf<M> | null = decodeMessage(`${name}Request`, detached(bytes));
     if (request === null) {
       fail(call, metrics, name, { code: ErrorCode.MARSHALLINGERROR, message: `malformed ${name} request` });
       return null;
     }
-    const served = serve(request, { caller, credentials: request.call.credentials }, (result) => {
+    const served = serve(request, { caller, credentials: request.call.credentials, requestBytes: bytes.length }, (result) => {
       if (!result.ok) {
         fail(call, metrics, name, { ...result, path: request.path, ...result.operation });
         return;
@@ -47,7 +47,7 @@ function blockingMethod<M extends 'Hold' | RecipeMethod>(name: M, serve: Serve<M
 
 function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
-    const request = decodeMessage('FollowHoldersRequest', bytes);
+    const request = decodeMessage('FollowHoldersRequest', detached(bytes));
     if (request === null) {
       fail(call, metrics, 'FollowHolders', { code: ErrorCode.MARSHALLINGERROR, message: 'malformed FollowHolders request' });
       return null;
@@ -58,9 +58,8 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
       return null;
     }
     const count = (code: number): void => metrics.unaryCallsTotal.add('FollowHolders', code);
-    const stream = new PartStream(call, count, (sink) =>
-      holding.follow(request, { caller: call.caller, credentials: request.call.credentials }, sink),
-    );
+    const auth = { caller: call.caller, credentials: request.call.credentials, requestBytes: bytes.length };
+    const stream = new PartStream(call, count, (sink) => holding.follow(request, auth, sink));
     return {
       onClose: () => {
         release();
@@ -68,6 +67,11 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
       },
     };
   });
+}
+
+/** Copies a request, because its decoded fields would otherwise keep everything that arrived with it in memory. */
+function detached(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes);
 }
 
 function fail(call: Call, metrics: Metrics, method: string, failure: FailureDetails): void {

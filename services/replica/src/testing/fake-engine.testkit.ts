@@ -181,6 +181,10 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: { waitMs: 0 } });
   }
 
+  chargeWait(): SessionResult<() => void> {
+    return { ok: true, value: () => undefined };
+  }
+
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void } {
     const watch = { call, sink, cancelled: false };
     this.watches.push(watch);
