@@ -287,7 +287,7 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
       problem:
         'watches were refused in the last five minutes because the memory limit for watches was reached; a ZooKeeper client is disconnected if its watch is refused',
       remedy:
-        "find the client with the most watches in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --watches-max-bytes. For Watch streams, the replica's log names the identity",
+        "find the client with the most watches in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --watches-max-bytes. For Watch streams and waiting calls, the replica's log names the identity",
     };
   }
   if (largestWatchCount > warningThreshold * maxWatchesPerSession) {
