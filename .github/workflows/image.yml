@@ -17,7 +17,7 @@ jobs:
     env:
       COMPOSE_FILE: deploy/compose/compose.yaml
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Give the files the modes of a clone with umask 027

@@ -30,7 +30,7 @@ jobs:
       GROVE_BROWSER_REQUIRED: "1"
       GROVE_TEST_SEED: ${{ github.run_number }}0000
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -45,7 +45,7 @@ jobs:
           echo /usr/local/lib/grove-gradle/bin >>"$GITHUB_PATH"
       - run: ${{ matrix.command }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: results-${{ strategy.job-index }}
           include-hidden-files: true
@@ -62,11 +62,11 @@ jobs:
     runs-on: ${{ vars.KUBERNETES_RUNNER }}
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm run test:kubernetes -- --no-skips

@@ -3,14 +3,11 @@ description: Installs the languages and test tools in a node:26-bookworm contain
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with:
         go-version-file: packages/go/go.mod
         cache-dependency-path: "**/go.sum"
-    - uses: actions/setup-python@v6
-      with:
-        python-version: "3.15"
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: 25
@@ -21,9 +18,11 @@ runs:
       with:
         toolchain: "1.100"
         components: rustfmt, clippy
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
+        micromamba-binary-path: /usr/local/bin/micromamba
+    # This script also installs Python, because actions/setup-python has no builds for Debian.
     - shell: bash
       run: |
         git config --global --add safe.directory "$PWD"
