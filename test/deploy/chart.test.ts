@@ -227,7 +227,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     const pods = Array.from({ length: 9 }, (_, ordinal) => `grove-${ordinal}.grove-peers`);
     const suffixes = ['', '.prod', '.prod.svc', '.prod.svc.cluster.local'];
     const clientHosts = ['grove', ...pods].flatMap((host) => suffixes.map((suffix) => host + suffix));
-    expect(rejected('grove-client-tls', [...clientHosts, 'localhost', 'grove.other.svc'])).toEqual(['grove.other.svc']);
+    expect(rejected('grove-client-tls', [...clientHosts, 'localhost', 'grove.internal', 'grove.other.svc'])).toEqual(['grove.other.svc']);
     expect(rejected('grove-peer-tls', pods)).toEqual([]);
   });
 

@@ -2,6 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newCliFixture, type CliFixture } from './run-grove.testkit';
+import { readAuthorities } from './tls/certificate-directory';
+import { issue } from './tls/certificates';
 
 let fixture: CliFixture;
 const file = (name: string): string => join(fixture.directory, 'tls', name);
@@ -18,7 +20,7 @@ test('each certificate has its own CA, names and usages, and only the owner can 
   for (const [name, ca, usages, names] of [
     ['hosts/host1/peer', 'peer', [server, client], 'DNS:host1, DNS:*.example.com'],
     ['hosts/fd00::7/peer', 'peer', [server, client], 'IP Address:FD00:0:0:0:0:0:0:7, DNS:*.example.com'],
-    ['hosts/10.0.0.2/server', 'client', [server], expect.stringMatching(/^IP Address:10.0.0.2, .*DNS:localhost/)],
+    ['hosts/10.0.0.2/server', 'client', [server], expect.stringMatching(/^IP Address:10.0.0.2, .*DNS:localhost, .*DNS:grove.internal$/)],
     ['clients/admin/client', 'client', [client], undefined],
   ] as const) {
     const issued = certificate(name);
@@ -71,6 +73,18 @@ test('a renewal keeps the key and the names, cannot outlast its CA, and reads fi
   const after = certificate('hosts/a/server');
   expect([after.subjectAltName, after.publicKey.equals(before.publicKey)]).toEqual([before.subjectAltName, true]);
   expect([after.validTo, certificate('hosts/b/peer').validTo]).toEqual([certificate('ca/client-ca').validTo, other.validTo]);
+});
+
+test('a renewal adds grove.internal to a server certificate that lacks it, and to no other certificate', async () => {
+  await tls('init', 'a');
+  const { cert } = await issue(readAuthorities(file('')).client, { commonName: 'a', names: ['a', '::1'], usages: ['serverAuth'], days: 1 });
+  writeFileSync(file('hosts/a/server.crt'), cert);
+  await tls('renew');
+  expect(['hosts/a/server', 'hosts/a/peer', 'clients/admin/client'].map((name) => certificate(name).subjectAltName)).toEqual([
+    'DNS:a, IP Address:0:0:0:0:0:0:0:1, DNS:localhost, IP Address:127.0.0.1, DNS:grove.internal',
+    'DNS:a',
+    undefined,
+  ]);
 });
 
 test.each([

@@ -114,6 +114,7 @@ annotations:
 {{- if eq (index . 1) "client" }}
 - {{ $name | quote }}
 - localhost
+- grove.internal
 {{- range list $namespace (printf "%s.svc" $namespace) (printf "%s.svc.%s" $namespace $.Values.clusterDomain) }}
 - "{{ $name }}.{{ . }}"
 - "*.{{ $name }}-peers.{{ . }}"

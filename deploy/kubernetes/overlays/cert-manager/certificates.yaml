@@ -16,6 +16,7 @@ spec:
   dnsNames:
     - grove
     - localhost
+    - grove.internal
     - grove.default
     - "*.grove-peers.default"
     - grove.default.svc

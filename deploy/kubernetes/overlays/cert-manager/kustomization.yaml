@@ -57,18 +57,10 @@ replacements:
           kind: Certificate
           name: grove-client-tls
         fieldPaths:
-          - spec.dnsNames.2
-        options:
-          delimiter: "."
-          index: 1
-      - select:
-          kind: Certificate
-          name: grove-client-tls
-        fieldPaths:
           - spec.dnsNames.3
         options:
           delimiter: "."
-          index: 2
+          index: 1
       - select:
           kind: Certificate
           name: grove-client-tls
@@ -76,7 +68,7 @@ replacements:
           - spec.dnsNames.4
         options:
           delimiter: "."
-          index: 1
+          index: 2
       - select:
           kind: Certificate
           name: grove-client-tls
@@ -84,7 +76,7 @@ replacements:
           - spec.dnsNames.5
         options:
           delimiter: "."
-          index: 2
+          index: 1
       - select:
           kind: Certificate
           name: grove-client-tls
@@ -92,12 +84,20 @@ replacements:
           - spec.dnsNames.6
         options:
           delimiter: "."
-          index: 1
+          index: 2
       - select:
           kind: Certificate
           name: grove-client-tls
         fieldPaths:
           - spec.dnsNames.7
+        options:
+          delimiter: "."
+          index: 1
+      - select:
+          kind: Certificate
+          name: grove-client-tls
+        fieldPaths:
+          - spec.dnsNames.8
         options:
           delimiter: "."
           index: 2

@@ -14,8 +14,11 @@ import { DAY_MS, createAuthority, expiryOf, issue, keyHashOf, lifetimeDaysOf, na
 export const ADMIN_CLIENT = 'admin';
 export const SETTINGS_FILE = 'grove.env';
 export const REPLICA_COMMON_NAME = 'Grove replica';
-/** Lets a tunnel, or a command on the host itself, verify the replica. */
-const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '::1'];
+/**
+ * Names in every server certificate. The loopback names let a tunnel, or a command on the host itself, verify the replica.
+ * `grove.internal` is for clients that verify a list of addresses against one name.
+ */
+const SHARED_NAMES = ['localhost', '127.0.0.1', '::1', 'grove.internal'];
 
 export type Settings = Readonly<Record<string, string>>;
 /** File contents by path, relative to the directory. */
@@ -100,7 +103,7 @@ export interface HostOptions {
 export async function hostFiles({ peer, client }: Authorities, host: string, { names, days, settings }: HostOptions): Promise<Files> {
   for (const authority of [peer, client]) requireLifetime(authority, days);
   const request = { commonName: REPLICA_COMMON_NAME, names: [...new Set([host, ...names])], days };
-  const serverNames = [...new Set([...request.names, ...LOOPBACK_NAMES])];
+  const serverNames = [...request.names, ...SHARED_NAMES];
   const at = `hosts/${host}`;
   return {
     ...pairFiles(`${at}/peer`, await issue(peer, { ...request, usages: ['serverAuth', 'clientAuth'] })),
@@ -219,7 +222,7 @@ export async function renewedFiles(directory: string, days: number | undefined, 
       );
     const lifetime = days ?? lifetimeDaysOf(pem);
     requireLifetime(authority, lifetime);
-    files[name] = await renew(authority, pem, lifetime);
+    files[name] = await renew(authority, pem, lifetime, name.endsWith('/server.crt') ? SHARED_NAMES : []);
   }
   return files;
 }

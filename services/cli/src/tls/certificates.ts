@@ -72,22 +72,28 @@ export async function renewAuthority({ cert, key }: KeyPair): Promise<KeyPair> {
 export async function issue(authority: KeyPair, { commonName, names, usages, days }: CertificateRequest): Promise<KeyPair> {
   const key = newKey();
   const publicKey = publicKeyOf(key);
-  const alternativeNames = names.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value }));
   const extensions = [
     new BasicConstraintsExtension(false, undefined, true),
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
     new ExtendedKeyUsageExtension(usages.map((usage) => ExtendedKeyUsage[usage])),
     await SubjectKeyIdentifierExtension.create(publicKey),
-    ...(names.length === 0 ? [] : [new SubjectAlternativeNameExtension(alternativeNames)]),
+    ...nameExtensions(names),
   ];
   return { key, cert: await signWith(authority, { subject: `CN=${commonName}`, publicKey, extensions }, days) };
 }
 
-/** Returns a certificate with the same key, names and usages, and a new validity period. */
-export function renew(authority: KeyPair, cert: string, days: number): Promise<string> {
+/** Returns a certificate with the same key, names and usages, a new validity period, and any of `addedNames` that it lacks. */
+export function renew(authority: KeyPair, cert: string, days: number, addedNames: readonly string[]): Promise<string> {
   const { subjectName: subject, publicKey, extensions } = new X509Certificate(cert);
-  const kept = extensions.filter((extension) => !(extension instanceof AuthorityKeyIdentifierExtension));
-  return signWith(authority, { subject, publicKey, extensions: kept }, days);
+  const kept = extensions.filter(
+    (extension) => !(extension instanceof AuthorityKeyIdentifierExtension || extension instanceof SubjectAlternativeNameExtension),
+  );
+  return signWith(authority, { subject, publicKey, extensions: [...kept, ...nameExtensions([...namesOf(cert), ...addedNames])] }, days);
+}
+
+function nameExtensions(names: readonly string[]): Extension[] {
+  const entries = [...new Set(names)].map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value }));
+  return entries.length === 0 ? [] : [new SubjectAlternativeNameExtension(entries)];
 }
 
 export function lifetimeDaysOf(cert: string): number {
