@@ -25,6 +25,8 @@ export interface Issuer {
   /** On-disk copy of the issuer's keys, or null if the keys are not saved across restarts. */
   readonly saved: SavedKeys | null;
   load(): Promise<KeySet>;
+  /** Returns true if a token whose `iss` is not the issuer's name should be verified with its keys. The claims are not verified yet. */
+  mayHaveIssued(claims: Readonly<Record<string, unknown>>): boolean;
   /** Returns the token's identities as `scheme:id`, with the subject first, or an error message if the claims are invalid. */
   identitiesOf(claims: Readonly<Record<string, unknown>>): string[] | string;
 }
@@ -58,6 +60,7 @@ function oidcIssuer(
       if (typeof url !== 'string' || !isSafeSource(url)) throw new Error("the issuer's jwks_uri must start with https://");
       return { name, keys: parseKeySet(await getPublic(url)) };
     },
+    mayHaveIssued: () => false,
     identitiesOf(claims) {
       const own = claimAt(claims, nameClaim);
       const groups = [claimAt(claims, groupsClaim) ?? []].flat();
@@ -89,6 +92,8 @@ function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubern
       const getAsPod: Get = (address) => get(address, options);
       return { name: (await discover(url, getAsPod)).issuer, keys: parseKeySet(await getAsPod(`${url}/openid/v1/jwks`)) };
     },
+    // An API server can have several issuer names, which share its keys. Discovery reports only the first.
+    mayHaveIssued: ({ sub }) => isName(sub) && sub.startsWith('system:serviceaccount:'),
     identitiesOf({ sub }) {
       const [, namespace, account] = (isName(sub) && /^system:serviceaccount:([a-z0-9-]+):([a-z0-9.-]+)$/.exec(sub)) || [];
       return account === undefined ? "the token's subject is not a service account" : [`k8s:${namespace}/${account}`, `k8s:${namespace}/*`];

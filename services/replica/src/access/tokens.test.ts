@@ -1,8 +1,10 @@
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { dirname } from 'node:path';
 import type { TokenClaims, Verdict } from '@grove/engine';
 import { isSafeSource, parseKeySet } from '../configuration/access';
-import { writeTempFiles } from '../testing/certificates.testkit';
+import { TestAuthority, writeTempFiles } from '../testing/certificates.testkit';
 import { TestSigner } from '../testing/signer.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { IssuerKeys, KEYS_AGE_MAX_MS } from './issuer-keys';
@@ -13,7 +15,8 @@ const signer = new TestSigner('https://login.example');
 const files = writeTempFiles({ keys: signer.keySet });
 const oidc = { issuer: signer.issuer, keysFile: files.file('keys'), nameClaim: 'email', groupsClaim: 'groups' };
 const tokens = new TokenVerifier({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
-const check = (token: string) => new Promise<Verdict<TokenClaims>>((resolve) => tokens.check(Buffer.from(token), '', resolve));
+const check = (token: string, verifier = tokens) =>
+  new Promise<Verdict<TokenClaims>>((resolve) => verifier.check(Buffer.from(token), '', resolve));
 const email = 'ann@example.org';
 
 afterAll(() => {
@@ -49,6 +52,31 @@ test('accepts a new key on first use, rejects a revoked key, and ignores an inva
   expect((await check(next.token({ email }))).type).toBe('valid');
 }, 20_000);
 
+test("accepts a service account's token under any issuer name, but only with the API server's signature", async () => {
+  const [authority, cluster] = [new TestAuthority('CN=kubernetes'), new TestSigner('https://kubernetes.default.svc')];
+  const account = writeTempFiles({ token: 'of-the-pod', 'ca.crt': authority.cert });
+  const api = createServer(authority.issue('CN=api', authority.cert), ({ url }, response) =>
+    response.end(url === '/openid/v1/jwks' ? cluster.keySet : JSON.stringify({ issuer: cluster.issuer })),
+  );
+  await new Promise<void>((resolve) => api.listen(0, '127.0.0.1', resolve));
+  const kubernetes = { url: `https://127.0.0.1:${(api.address() as AddressInfo).port}`, accountDir: dirname(account.file('token')) };
+  const verifier = new TokenVerifier({ audience: 'grove', oidc, kubernetes }, new SilentLogger());
+  const claims = { iss: 'https://second.example', sub: 'system:serviceaccount:shop:cart' };
+  try {
+    expect(await check(cluster.token(claims), verifier)).toMatchObject({ verified: { identities: ['k8s:shop/cart', 'k8s:shop/*'] } });
+    for (const [words, token] of [
+      ['signature', signer.token(claims)],
+      ['audience', cluster.token({ ...claims, aud: 'other' })],
+      ['issuer (iss) is not trusted', cluster.token({ ...claims, sub: 'ann' })],
+    ] as const)
+      expect(await check(token, verifier)).toEqual({ type: 'refused', reason: expect.stringContaining(words) as string });
+  } finally {
+    verifier.stop();
+    api.close().closeAllConnections();
+    account.remove();
+  }
+}, 20_000);
+
 test('the keys of an unreachable issuer expire, in memory and on disk, and return with the issuer', async () => {
   let isReachable = true;
   const keySet = { name: signer.issuer, keys: parseKeySet(Buffer.from(signer.keySet)) };
@@ -57,6 +85,7 @@ test('the keys of an unreachable issuer expire, in memory and on disk, and retur
     refreshMs: 60_000,
     saved: new SavedKeys(dirname(files.file('keys')), 'oidc', signer.issuer),
     load: () => (isReachable ? Promise.resolve(keySet) : Promise.reject(new Error('unreachable'))),
+    mayHaveIssued: () => false,
     identitiesOf: () => [],
   };
   const onChanged = jest.fn();

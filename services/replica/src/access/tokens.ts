@@ -59,8 +59,8 @@ export class TokenVerifier {
   }
 
   private async authenticate(token: string, address: string): Promise<Verdict<TokenClaims>> {
-    const { iss } = (await import('jose')).decodeJwt(token);
-    const from = this.issuers.find(({ name }) => name === iss) ?? this.issuers.find(({ name }) => name === null);
+    const claims = (await import('jose')).decodeJwt(token);
+    const from = this.issuers.find(({ name }) => name === claims.iss) ?? this.issuers.find(({ issuer }) => issuer.mayHaveIssued(claims));
     if (from === undefined)
       return {
         type: 'refused',
@@ -75,10 +75,10 @@ export class TokenVerifier {
     return from.problem === null ? verify() : NO_KEYS;
   }
 
-  private async verify(token: string, { name, keys, issuer }: IssuerKeys): Promise<Verdict<TokenClaims>> {
-    if (name === null || keys === null) return NOT_SIGNED;
+  private async verify(token: string, { keys, issuer }: IssuerKeys): Promise<Verdict<TokenClaims>> {
+    if (keys === null) return NOT_SIGNED;
     const { audience } = this.settings;
-    const options = { issuer: name, audience, algorithms: ALGORITHMS, requiredClaims: ['exp'], clockTolerance: CLOCK_TOLERANCE_S };
+    const options = { audience, algorithms: ALGORITHMS, requiredClaims: ['exp'], clockTolerance: CLOCK_TOLERANCE_S };
     const { payload } = await verifyWithAnyKey(token, keys, options);
     const identities = issuer.identitiesOf(payload);
     if (typeof identities === 'string') return { type: 'refused', reason: identities };
