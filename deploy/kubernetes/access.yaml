@@ -56,6 +56,7 @@ rules:
       - grove-bootstrap
     verbs:
       - get
+      - create
       - patch
   - apiGroups:
       - ""
@@ -65,6 +66,7 @@ rules:
       - grove-superuser
     verbs:
       - get
+      - create
       - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

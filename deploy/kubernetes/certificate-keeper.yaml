@@ -9,33 +9,6 @@ metadata:
     app.kubernetes.io/part-of: grove
 automountServiceAccountToken: false
 ---
-apiVersion: v1
-kind: Secret
-metadata:
-  name: grove-authorities
-  labels:
-    app.kubernetes.io/instance: grove
-    app.kubernetes.io/name: grove
-    app.kubernetes.io/part-of: grove
----
-apiVersion: v1
-kind: Secret
-metadata:
-  name: grove-client-tls
-  labels:
-    app.kubernetes.io/instance: grove
-    app.kubernetes.io/name: grove
-    app.kubernetes.io/part-of: grove
----
-apiVersion: v1
-kind: Secret
-metadata:
-  name: grove-peer-tls
-  labels:
-    app.kubernetes.io/instance: grove
-    app.kubernetes.io/name: grove
-    app.kubernetes.io/part-of: grove
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -55,6 +28,7 @@ rules:
       - grove-peer-tls
     verbs:
       - get
+      - create
       - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -134,6 +108,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: NODE_EXTRA_CA_CERTS
               value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
+            - name: SECRET_METADATA
+              value: '{"annotations":{"argocd.argoproj.io/compare-options":"IgnoreExtraneous","argocd.argoproj.io/sync-options":"Prune=false,Delete=false","helm.sh/resource-policy":"keep"},"labels":{"app.kubernetes.io/instance":"grove","app.kubernetes.io/name":"grove","app.kubernetes.io/part-of":"grove"}}'
           resources:
             requests:
               cpu: 10m

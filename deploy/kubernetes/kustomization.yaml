@@ -4,9 +4,7 @@ kind: Kustomization
 resources:
   - services.yaml
   - access.yaml
-  - bootstrap-record.yaml
   - certificate-keeper.yaml
-  - superuser.yaml
   - network-policy.yaml
   - stateful-set.yaml
   - pod-disruption-budget.yaml

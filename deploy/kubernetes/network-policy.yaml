@@ -16,7 +16,12 @@ spec:
   policyTypes:
     - Ingress
   ingress:
-    - from:
+    - ports:
+        - port: 7410
+          protocol: TCP
+        - port: 2181
+          protocol: TCP
+      from:
         - podSelector:
             matchLabels:
               app.kubernetes.io/instance: grove
@@ -28,11 +33,6 @@ spec:
                   - grove-backup
                   - grove-test
         - podSelector: {}
-      ports:
-        - port: 7410
-          protocol: TCP
-        - port: 2181
-          protocol: TCP
     - from:
         - podSelector:
             matchLabels:
@@ -45,6 +45,14 @@ spec:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: monitoring
+        - namespaceSelector: {}
+          podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/name
+                operator: In
+                values:
+                  - prometheus
+                  - prometheus-agent
       ports:
         - port: 7430
           protocol: TCP

@@ -69,7 +69,7 @@ tests:
           - exp_labels: { severity: critical, job: grove }
             exp_annotations:
               summary: No replica is up.
-              description: "The cluster serves no clients, or Prometheus cannot scrape it. Remedy: Check that the replicas are running, and then Prometheus' list of targets."
+              description: "The cluster serves no clients, or Prometheus cannot scrape it. Remedy: Check that the replicas are running, and then Prometheus' list of targets. In Kubernetes, the NetworkPolicy must admit Prometheus (`networkPolicy.scrapers`)."
       - eval_time: 8m
         alertname: GroveReplicaMissing
   - name: all targets leave discovery for five minutes

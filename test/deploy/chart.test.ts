@@ -17,7 +17,12 @@ import { chartDirectory, hasHelm, ofKind, renderChart, type KubernetesObject } f
 import { isBuiltIn, schemaViolation, unknownFields } from './kubernetes-schema';
 
 interface Certificate {
-  readonly spec: { readonly secretName: string; readonly dnsNames?: readonly string[] };
+  readonly spec: {
+    readonly secretName: string;
+    readonly dnsNames?: readonly string[];
+    readonly commonName?: string;
+    readonly privateKey?: object;
+  };
 }
 
 interface ServiceMonitor {
@@ -61,12 +66,19 @@ function replicaEnv(objects: readonly KubernetesObject[]): Record<string, string
   return Object.fromEntries((podSpecs(objects)[0]?.containers[0]?.env ?? []).map(({ name, value }) => [name, value]));
 }
 
+/** Returns the certificates that the Deployment of tls.mode=auto issues, in cert-manager's format. */
+function keptCertificates(objects: readonly KubernetesObject[]): Certificate[] {
+  return (ofKind<IDeployment>(objects, 'Deployment')[0]?.spec?.template.spec?.containers[0]?.args ?? [])
+    .map((arg) => JSON.parse(arg.replaceAll('$(NAMESPACE)', 'prod')) as { secret: string; names: string[] })
+    .map(({ secret, names }) => ({ spec: { secretName: secret, dnsNames: names } }));
+}
+
 /** Returns the references of the pods that lead nowhere. */
 function brokenReferences(objects: readonly KubernetesObject[], existingSecrets: readonly string[]): string[] {
   const secrets = [
     ...existingSecrets,
     ...ofKind<ISecret>(objects, 'Secret').map(({ metadata }) => metadata?.name),
-    ...ofKind<Certificate>(objects, 'Certificate').map(({ spec }) => spec.secretName),
+    ...[...ofKind<Certificate>(objects, 'Certificate'), ...keptCertificates(objects)].map(({ spec }) => spec.secretName),
   ];
   return podSpecs(objects).flatMap(({ volumes = [], containers: [container] }) => {
     const { env = [], volumeMounts = [] } = container ?? {};
@@ -215,10 +227,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
 
   it.each(['auto', 'cert-manager'])('requests certificates for every name that clients and peers use, with tls.mode=%s', (mode) => {
     const objects = renderChart([`tls.mode=${mode}`, 'networkPolicy.enabled=true']);
-    const plans = (ofKind<IDeployment>(objects, 'Deployment')[0]?.spec?.template.spec?.containers[0]?.args ?? [])
-      .map((arg) => JSON.parse(arg.replaceAll('$(NAMESPACE)', 'prod')) as { secret: string; names: string[] })
-      .map(({ secret, names }) => ({ spec: { secretName: secret, dnsNames: names } }));
-    const certificates = [...ofKind<Certificate>(objects, 'Certificate'), ...plans];
+    const certificates = [...ofKind<Certificate>(objects, 'Certificate'), ...keptCertificates(objects)];
     const rejected = (secret: string, hosts: readonly string[]): string[] => {
       const names = certificates.find(({ spec }) => spec.secretName === secret)?.spec.dnsNames ?? [];
       const certificate = { subject: {}, subjectaltname: names.map((name) => `DNS:${name}`).join(', ') } as PeerCertificate;
@@ -229,6 +238,25 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     const clientHosts = ['grove', ...pods].flatMap((host) => suffixes.map((suffix) => host + suffix));
     expect(rejected('grove-client-tls', [...clientHosts, 'localhost', 'grove.internal', 'grove.other.svc'])).toEqual(['grove.other.svc']);
     expect(rejected('grove-peer-tls', pods)).toEqual([]);
+  });
+
+  it.each([
+    ['', {}],
+    ['tls.privateKey.algorithm=ECDSA,tls.privateKey.size=384', { algorithm: 'ECDSA', size: 384 }],
+  ])('asks an existing issuer for common names, and with "%s" for the key %j', (setting, key) => {
+    const objects = renderChart([...everything, 'tls.issuerRef.name=vault', 'tls.requireClientCertificates=true', setting]);
+    const requests = ofKind<Certificate>(objects, 'Certificate').map(({ spec }) => [spec.secretName, [spec.commonName, spec.privateKey]]);
+    expect(Object.fromEntries(requests)).toEqual({
+      'grove-client-tls': ['grove', { ...key, rotationPolicy: 'Always' }],
+      'grove-cli-tls': ['grove-cli', { ...key, rotationPolicy: 'Always' }],
+      'grove-peer-tls': [undefined, { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' }],
+      'grove-peer-authority': ['grove replicas', { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Never' }],
+    });
+  });
+
+  it('leaves the CAs, the certificates and the bootstrap record out of the release, so that Helm cannot replace them', () => {
+    const stores = renderChart().filter(({ kind }) => ['Secret', 'ConfigMap'].includes(kind));
+    expect(stores).toMatchObject([{ metadata: { name: 'grove-superuser' }, data: { digest: expect.any(String) as string } }]);
   });
 
   it("never selects another release's pods, and shares no object name with it", () => {
@@ -276,6 +304,17 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     expect(ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.map(({ from }) => from?.length)).toEqual([1, 1]);
   });
 
+  it.each([
+    ['service.type=ClusterIP', []],
+    ['service.type=NodePort', [7410, 2181]],
+    ['service.type=LoadBalancer,networkPolicy.clients[0].podSelector.matchLabels.app=a', [7410, 2181]],
+    ['service.type=LoadBalancer,networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8', []],
+  ])('with %s, admits every source to the ports %j', (setting, expected) => {
+    const rules = ofKind<INetworkPolicy>(renderChart([setting]), 'NetworkPolicy')[0]?.spec?.ingress ?? [];
+    expect(rules).toHaveLength(3);
+    expect(rules.flatMap(({ from, ports = [] }) => (from === undefined ? ports.map(({ port }) => port) : []))).toEqual(expected);
+  });
+
   it('keeps names within the limits of Kubernetes for the longest release name', () => {
     const objects = renderChart(everything, 'a'.repeat(53));
     const tooLong = objects.filter(({ kind, metadata }) => metadata.name.length > (['StatefulSet', 'CronJob'].includes(kind) ? 52 : 63));
@@ -308,6 +347,8 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     ['tls.lifetimeMinutes=1', /lifetimeMinutes/],
     ['tls.mode=secrets,tls.requireClientCertificates=true', /tls.cliSecret/],
     ['tls.issuerRef.name=company', /tls.mode=cert-manager/],
+    ['tls.privateKey.algorithm=RSA', /tls.issuerRef/],
+    ['tls.mode=disabled,networkPolicy.enabled=true,service.type=NodePort', /add an ipBlock/],
     ['tls.mode=secrets', /Set networkPolicy.enabled/],
     ['tls.mode=cert-manager', /Set networkPolicy.enabled/],
     ['serviceAccount.create=false', /serviceAccount.name/],

@@ -92,7 +92,7 @@ function rendered(enabled: readonly string[], hasBackup: boolean): KubernetesObj
       expect.stringContaining('insecure'),
     ]);
     const others = objects.filter(({ kind }) => ['Secret', 'Deployment', 'Role'].includes(kind));
-    expect(others.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).toEqual(['Role/grove', 'Secret/grove-superuser']);
+    expect(others.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).toEqual(['Role/grove']);
   });
 
   it.each([

@@ -31,15 +31,18 @@ describe("a pod's initializer", () => {
     expect(await start({ incarnation: 'second' })).toEqual({ permittedWith: null, log: expect.stringContaining('recover.sh') as string });
   });
 
-  it.each([[{}], [{ bootstrap: 'first' }]])('turns the record %j into one that permits no bootstrap, as a member', async (record) => {
-    api.record = record;
-    await start(member, 2);
-    expect(api.record).toEqual({ bootstrap: 'done' });
-    expect((await start({})).permittedWith).toBeNull();
-  });
+  it.each([[null], [{}], [{ bootstrap: 'first' }]])(
+    'turns the record %j into one that permits no bootstrap, as a member',
+    async (record) => {
+      api.record = record;
+      await start(member, 2);
+      expect(api.record).toEqual({ bootstrap: 'done' });
+      expect((await start({})).permittedWith).toBeNull();
+    },
+  );
 
-  it('does not bootstrap without the record', async () => {
-    api.record = null;
+  it('does not bootstrap if it cannot create the record', async () => {
+    api.mayCreateRecord = false;
     expect(await start({})).toEqual({ permittedWith: null, log: expect.stringContaining('ConfigMap grove-bootstrap') as string });
   });
 
@@ -47,6 +50,6 @@ describe("a pod's initializer", () => {
     ['another pod than the first', {}, 1],
     ['a pod that has found a cluster', { hasFoundCluster: true }, 0],
   ])('does nothing in %s', async (_, state, ordinal) => {
-    expect([await start(state, ordinal), api.record]).toEqual([{ permittedWith: null, log: '' }, {}]);
+    expect([await start(state, ordinal), api.record]).toEqual([{ permittedWith: null, log: '' }, null]);
   });
 });

@@ -42,7 +42,9 @@ export class KubernetesApi {
   mayReadPods = true;
   podDelayMs = 0;
   /** The data of the ConfigMap that records the bootstrap, or null if it does not exist. */
-  record: Readonly<Record<string, string>> | null = {};
+  record: Readonly<Record<string, string>> | null = null;
+  /** False emulates a Role that can only get and patch the record. */
+  mayCreateRecord = true;
   namespacePhase: 'Active' | 'Terminating' = 'Active';
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
   readonly accountDir = mkdtempSync(join(tmpdir(), 'grove-account-'));
@@ -146,7 +148,10 @@ export class KubernetesApi {
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
     if (request.url === `/api/v1/namespaces/${this.namespace}` && this.behavior === 'answers')
       return json(response, 200, { kind: 'Namespace', apiVersion: 'v1', status: { phase: this.namespacePhase } });
-    if (request.url === `/api/v1/namespaces/${this.namespace}/configmaps/${this.statefulSet}-bootstrap` && this.behavior === 'answers')
+    if (
+      request.url?.split('?')[0] === `/api/v1/namespaces/${this.namespace}/configmaps/${this.statefulSet}-bootstrap` &&
+      this.behavior === 'answers'
+    )
       return void this.respondWithRecord(request, response);
     const [, pod] = new RegExp(`^/api/v1/namespaces/${this.namespace}/pods/(${this.statefulSet}-[0-8])$`).exec(request.url ?? '') ?? [];
     if (request.method !== 'GET' || (request.url !== path && pod === undefined)) return this.forbid(response);
@@ -186,14 +191,18 @@ export class KubernetesApi {
 
   private async respondWithRecord(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await text(request).catch(() => '');
+    const isApply = request.headers['content-type'] === 'application/apply-patch+yaml';
+    if (isApply && !this.mayCreateRecord) return this.forbid(response);
+    const code = isApply && this.record === null ? 201 : 200;
+    if (isApply) this.record ??= {};
     if (this.record === null) return status(response, 404, 'NotFound', 'configmaps not found');
-    if (request.method === 'PATCH' && body !== '') {
+    if (request.method === 'PATCH' && !isApply && body !== '') {
       const { metadata, data } = JSON.parse(body) as { metadata: { resourceVersion?: string }; data: Record<string, string> };
       const version = JSON.stringify(this.record);
       if ((metadata.resourceVersion ?? version) !== version) return status(response, 409, 'Conflict', 'the object has been modified');
       this.record = { ...this.record, ...data };
     }
-    json(response, 200, { kind: 'ConfigMap', metadata: { resourceVersion: JSON.stringify(this.record) }, data: this.record });
+    json(response, code, { kind: 'ConfigMap', metadata: { resourceVersion: JSON.stringify(this.record) }, data: this.record });
   }
 
   private respondWithPod(name: string, response: ServerResponse): void {

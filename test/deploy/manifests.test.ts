@@ -88,9 +88,13 @@ describe('the manifests', () => {
       { apiGroups: ['apps'], resources: ['statefulsets'], resourceNames: [name], verbs: ['get'] },
       { apiGroups: [''], resources: ['pods'], resourceNames: podsOf(set, 9).map(({ hostname }) => hostname), verbs: ['get'] },
       { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
-      { apiGroups: [''], resources: ['configmaps'], resourceNames: ['grove-bootstrap'], verbs: ['get', 'patch'] },
-      { apiGroups: [''], resources: ['secrets'], resourceNames: ['grove-superuser'], verbs: ['get', 'patch'] },
+      { apiGroups: [''], resources: ['configmaps'], resourceNames: ['grove-bootstrap'], verbs: ['get', 'create', 'patch'] },
+      { apiGroups: [''], resources: ['secrets'], resourceNames: ['grove-superuser'], verbs: ['get', 'create', 'patch'] },
     ]);
+  });
+
+  it('contain no Secret or ConfigMap, whose data a replacement would erase', () => {
+    expect(manifests.filter(({ object }) => ['Secret', 'ConfigMap'].includes(object.kind))).toEqual([]);
   });
 
   it('allow enough time for a graceful shutdown', () => {

@@ -62,7 +62,7 @@ for (const helm of ['helm', 'helm3']) {
       const values = {
         ...allPods,
         tls: { mode: 'cert-manager' },
-        networkPolicy: { enabled: true },
+        networkPolicy: { enabled: true, scrapers: [{ podSelector: {} }] },
         monitoring: { enabled: true },
         superuser: { existingSecret: 'admin' },
       };
@@ -106,7 +106,9 @@ for (const helm of ['helm', 'helm3']) {
       const values = { backup: { enabled: true }, tls: { mode }, networkPolicy };
       const objects = render(values, []);
       expect(render(values, [])).toEqual(objects);
-      expect(objects.filter((object) => 'data' in object).map(({ metadata }) => metadata.name)).toEqual(['grove-name-cannot-change']);
+      expect(objects.filter(({ kind }) => ['Secret', 'ConfigMap'].includes(kind)).map(({ metadata }) => metadata.name)).toEqual([
+        'grove-name-cannot-change',
+      ]);
       expect(pods(objects)[0]?.spec?.initContainers).toMatchObject([{ name: 'check-name' }, { name: 'generate-password' }]);
       expect(ofKind(objects, 'Pod')).toEqual([]);
     });
@@ -225,7 +227,7 @@ for (const helm of ['helm', 'helm3']) {
         { serviceAccount: { create: false, name: 'own' }, rbac: { create: false }, podDisruptionBudget: { enabled: false } },
         [],
       );
-      const kinds = ['NetworkPolicy', 'Secret', 'ConfigMap', 'Service', 'Deployment', 'StatefulSet'];
+      const kinds = ['NetworkPolicy', 'Secret', 'Service', 'Deployment', 'StatefulSet'];
       expect(new Set(objects.map(({ kind }) => kind))).toEqual(new Set(kinds));
       expect(ofKind(objects, 'Deployment')).toMatchObject([{ spec: { template: { spec: { serviceAccountName: 'own' } } } }]);
     });

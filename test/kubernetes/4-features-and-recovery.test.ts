@@ -74,6 +74,14 @@ describe('with every feature enabled', () => {
     expect(await outside.run(connects(`grove.${namespace.name}.svc`, 7410))).toBe('blocked');
   });
 
+  test('the NetworkPolicy lets Prometheus scrape from any namespace, but no other pod', async () => {
+    const replica = `grove-0.grove-peers.${namespace.name}.svc`;
+    expect(await outside.run(connects(replica, 7430))).toBe('blocked');
+    await outside.run('kubectl label pod client app.kubernetes.io/name=prometheus');
+    await outside.waitFor(connects(replica, 7430), 'open');
+    expect(await outside.run(connects(replica, 7410))).toBe('blocked');
+  });
+
   test('an upgrade keeps the generated password and fails no write', async () => {
     const credential = "kubectl get secret grove-superuser --output 'jsonpath={.data}'";
     const before = await namespace.run(credential);

@@ -14,7 +14,8 @@ allowNewCluster: false
 #   storageClass      (or defaultStorageClass) is the default class of new volumes.
 global: {}
 
-# Added to all objects and pods, except the data volumes (see persistence).
+# Added to all objects and pods, except the data volumes (see persistence) and the ConfigMap NAME-bootstrap. The Secrets that pods create
+# get them only when they are created.
 commonLabels: {}
 commonAnnotations: {}
 
@@ -123,6 +124,8 @@ tls:
   # Your cert-manager issuer for the client port, such as { kind: ClusterIssuer, name: company }. It must sign cluster-internal names and
   # provide ca.crt, which ACME issuers do not. Peers keep their private CA, because any certificate from that CA can act as a replica.
   issuerRef: {}
+  # The keys that issuerRef signs, in cert-manager's format, such as { algorithm: ECDSA, size: 256 }. Default: RSA with 2048 bits.
+  privateKey: {}
   # Reject TLS clients that have no certificate from the client CA. Requires the mode cert-manager or secrets.
   requireClientCertificates: false
   # The client certificate (tls.crt and tls.key) of backups, `helm test` and `kubectl exec`. With cert-manager, the default is NAME-cli-tls.
@@ -182,13 +185,18 @@ networkPolicy:
   # Default: true with tls.mode=auto, and false with disabled. The other modes require a value.
   enabled: null
   # NetworkPolicy peers that may connect to the client ports. Default: all pods in the namespace.
+  # With service.type LoadBalancer or NodePort, every source may connect, unless this list has an ipBlock.
   clients:
     - podSelector: {}
-  # NetworkPolicy peers that may scrape metrics.
+  # NetworkPolicy peers that may scrape metrics. Default: the namespace `monitoring`, and Prometheus' pods in any namespace.
   scrapers:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: monitoring
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+          - { key: app.kubernetes.io/name, operator: In, values: [prometheus, prometheus-agent] }
 
 # Each replica's data volume. Kubernetes does not allow changes to these values after installation; to grow the volumes, see
 # docs/operations/kubernetes.md#grow-the-volumes.

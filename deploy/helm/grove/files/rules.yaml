@@ -14,7 +14,7 @@ groups:
           severity: critical
         annotations:
           summary: No replica is up.
-          description: "The cluster serves no clients, or Prometheus cannot scrape it. Remedy: Check that the replicas are running, and then Prometheus' list of targets."
+          description: "The cluster serves no clients, or Prometheus cannot scrape it. Remedy: Check that the replicas are running, and then Prometheus' list of targets. In Kubernetes, the NetworkPolicy must admit Prometheus (`networkPolicy.scrapers`)."
 
       - alert: GroveReplicaDown
         expr: up{job="grove"} == 0

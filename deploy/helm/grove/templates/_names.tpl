@@ -41,6 +41,18 @@ annotations:
   argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end -}}
 
+{{/*
+The variable with the metadata of the Secrets that a pod creates. The chart does not render them, so no tool can replace their data.
+Argo CD can mistake them for its own by their instance label.
+*/}}
+{{- define "grove.secretMetadataEnv" -}}
+{{- $annotations := set (include "grove.retained" . | fromYaml).annotations "argocd.argoproj.io/compare-options" "IgnoreExtraneous" -}}
+{{- $metadata := include "grove.metadata" (list . "" (dict "annotations" $annotations)) | fromYaml -}}
+{{- $_ := unset $metadata.labels "app.kubernetes.io/managed-by" -}}
+- name: SECRET_METADATA
+  value: {{ pick $metadata "labels" "annotations" | toJson | replace "$" "$$" | quote }}
+{{- end -}}
+
 {{- define "grove.image" -}}
 {{- $image := .Values.image -}}
 {{- $registry := (.Values.global).imageRegistry | default $image.registry -}}
@@ -132,6 +144,11 @@ annotations:
 {{/* Not empty if the NetworkPolicy is enabled by default, and not by a value. */}}
 {{- define "grove.hasDefaultNetworkPolicy" -}}
 {{- if and (eq .Values.tls.mode "auto") (kindIs "invalid" .Values.networkPolicy.enabled) }}true{{ end -}}
+{{- end -}}
+
+{{/* Not empty if the Service is for clients outside the cluster, and networkPolicy.clients does not list their addresses. */}}
+{{- define "grove.hasUnlistedClients" -}}
+{{- if and (has (.Values.service).type (list "LoadBalancer" "NodePort")) (not (contains `"ipBlock":` (toJson .Values.networkPolicy.clients))) }}true{{ end -}}
 {{- end -}}
 
 {{/* The enabled ZooKeeper ports by name, as YAML. A port's setting is NAME-port. */}}

@@ -9,6 +9,7 @@
   env:
     - name: SECRET_NAME
       value: {{ $secret | quote }}
+    {{- include "grove.secretMetadataEnv" . | nindent 4 }}
     - name: NODE_EXTRA_CA_CERTS
       value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
     - name: EXISTING_DIGEST

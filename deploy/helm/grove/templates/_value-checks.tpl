@@ -25,6 +25,9 @@
 {{- if and $tls.issuerRef (ne $tls.mode "cert-manager") -}}
 {{- fail "tls.issuerRef needs cert-manager. Set tls.mode=cert-manager." -}}
 {{- end -}}
+{{- if and $tls.privateKey (not $tls.issuerRef) -}}
+{{- fail "tls.privateKey applies only to your own issuer. Set tls.issuerRef, or remove it." -}}
+{{- end -}}
 {{- $backup := .Values.continuousBackup | default dict -}}
 {{- if and (not $backup.url) (or $backup.endpoint $backup.credentialsSecret $backup.recipients) -}}
 {{- fail "Continuous backup needs a destination. Set continuousBackup.url to s3://BUCKET/PREFIX." -}}
@@ -42,6 +45,9 @@
 {{- if not .Values.migration.statefulSet -}}
 {{- fail "A migration reads ZooKeeper's volumes. Set migration.statefulSet to the name of ZooKeeper's StatefulSet." -}}
 {{- end -}}
+{{- end -}}
+{{- if and .Values.networkPolicy.enabled (eq $tls.mode "disabled") (include "grove.hasUnlistedClients" .) -}}
+{{- fail (printf "The NetworkPolicy would drop the outside clients of service.type=%s. Without TLS it does not admit everyone, so add an ipBlock to networkPolicy.clients, or set networkPolicy.enabled=false." .Values.service.type) -}}
 {{- end -}}
 {{- if and (has $tls.mode (list "cert-manager" "secrets")) (kindIs "invalid" .Values.networkPolicy.enabled) -}}
 {{- fail (printf "With tls.mode=%s, the NetworkPolicy has no default, because it locks out clients that networkPolicy.clients does not list. Set networkPolicy.enabled to true (recommended) or false." $tls.mode) -}}

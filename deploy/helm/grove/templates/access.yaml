@@ -32,12 +32,12 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ $name }}-bootstrap]
-    verbs: [get, patch]
+    verbs: [get, create, patch]
   {{- if include "grove.passwordGenerator" . }}
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [{{ include "grove.superuserSecret" . | quote }}]
-    verbs: [get, patch]
+    verbs: [get, create, patch]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -13,7 +13,7 @@
 {{- $plans = append $plans (dict "side" $side "secret" . "authoritySecret" $authorities "names" $names "days" (divf ($.Values.tls.lifetimeMinutes | default 129600) 1440) | toJson) -}}
 {{- end -}}
 {{- end -}}
-# Fills the Secrets below, and renews their certificates. The replicas cannot read the CAs' keys.
+# Creates the Secrets with the CAs and the certificates, and renews them. The replicas cannot read the CAs' keys.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -48,17 +48,10 @@ spec:
                   fieldPath: metadata.namespace
             - name: NODE_EXTRA_CA_CERTS
               value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
+            {{- include "grove.secretMetadataEnv" . | nindent 12 }}
           resources:
             requests: { cpu: 10m, memory: 64Mi }
             limits: { memory: 256Mi }
-{{- range $secrets }}
----
-# Rendered without data, so that applying it again changes nothing. Kept, so that clients still trust a reinstallation.
-apiVersion: v1
-kind: Secret
-metadata:
-  {{- include "grove.metadata" (list $ "" (set (include "grove.retained" $ | fromYaml) "name" .)) | nindent 2 }}
-{{- end }}
 {{- if $hasAccount }}
 ---
 apiVersion: v1
@@ -77,7 +70,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: {{ toJson $secrets }}
-    verbs: [get, patch]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

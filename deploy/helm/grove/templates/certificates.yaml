@@ -2,6 +2,9 @@
 {{- $name := include "grove.name" . -}}
 {{- $namespace := .Release.Namespace -}}
 {{- $issuers := dict "client" (.Values.tls.issuerRef | default (dict "name" (printf "%s-clients" $name) "kind" "Issuer")) "peer" (dict "name" (printf "%s-peers" $name) "kind" "Issuer") -}}
+{{- $ownKey := dict "algorithm" "ECDSA" "size" 256 -}}
+{{- /* Without an algorithm, cert-manager creates an RSA key, which is the only kind that Vault's default role signs. */ -}}
+{{- $keys := dict "client" (ternary $ownKey (.Values.tls.privateKey | default dict) (empty .Values.tls.issuerRef)) "peer" $ownKey -}}
 {{- $secretLabels := include "grove.overlay" (list .Values.commonLabels (include "grove.selector" . | fromYaml)) -}}
 apiVersion: cert-manager.io/v1
 kind: Issuer
@@ -56,6 +59,7 @@ spec:
   dnsNames:
     {{- include "grove.dnsNames" (list $ $kind $namespace) | trim | nindent 4 }}
   {{- if eq $kind "client" }}
+  commonName: {{ $name | quote }}
   # For `kubectl port-forward`.
   ipAddresses: [127.0.0.1, "::1"]
   usages: [digital signature, key encipherment, server auth]
@@ -63,9 +67,7 @@ spec:
   usages: [digital signature, key encipherment, server auth, client auth]
   {{- end }}
   privateKey:
-    algorithm: ECDSA
-    size: 256
-    rotationPolicy: Always
+    {{- merge (dict "rotationPolicy" "Always") (get $keys $kind) | toYaml | nindent 4 }}
   issuerRef:
     {{- get $issuers $kind | toYaml | nindent 4 }}
 {{- end }}
@@ -85,9 +87,7 @@ spec:
   commonName: {{ $name }}-cli
   usages: [digital signature, key encipherment, client auth]
   privateKey:
-    algorithm: ECDSA
-    size: 256
-    rotationPolicy: Always
+    {{- merge (dict "rotationPolicy" "Always") $keys.client | toYaml | nindent 4 }}
   issuerRef:
     {{- toYaml $issuers.client | nindent 4 }}
 {{- end }}

@@ -16,7 +16,18 @@ spec:
   policyTypes: [Ingress]
   # Kubernetes compares this list as a whole. Without the default protocol, every apply would report a change or a conflict.
   ingress:
-    - from:
+    - ports:
+        - port: 7410
+          protocol: TCP
+        - port: 2181
+          protocol: TCP
+        {{- range omit (include "grove.zookeeperPorts" . | fromYaml) "zookeeper" }}
+        - port: {{ . }}
+          protocol: TCP
+        {{- end }}
+      {{- /* Outside clients can arrive with the address of a node or a load balancer, which only a rule without sources always matches. */}}
+      {{- if not (include "grove.hasUnlistedClients" .) }}
+      from:
         # This installation's own backup and test pods.
         - podSelector:
             matchLabels:
@@ -28,15 +39,7 @@ spec:
         {{- with .Values.networkPolicy.clients }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      ports:
-        - port: 7410
-          protocol: TCP
-        - port: 2181
-          protocol: TCP
-        {{- range omit (include "grove.zookeeperPorts" . | fromYaml) "zookeeper" }}
-        - port: {{ . }}
-          protocol: TCP
-        {{- end }}
+      {{- end }}
     - from:
         - podSelector:
             matchLabels:

@@ -1,13 +1,12 @@
 {{- $existing := lookup "v1" "Secret" .Release.Namespace (printf "%s-superuser" (include "grove.name" .)) -}}
 {{- /* After a change to existingSecret, the Secret stays in the release: Helm 3 cannot roll back to an object that it has kept. */ -}}
 {{- $isOwned := and .Release.IsUpgrade (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $existing) .Release.Name) (eq (dig "metadata" "labels" "app.kubernetes.io/name" "" $existing) "grove") -}}
-{{- if or $isOwned (and (include "grove.superuserSecret" .) (not .Values.superuser.existingSecret)) -}}
-# The volumes outlive the release, and their ACLs may name this identity. If this Secret has no data, the first pod generates the password.
+{{- if or $isOwned (and (include "grove.isConnected" .) (include "grove.superuserSecret" .) (not .Values.superuser.existingSecret)) -}}
+# The volumes outlive the release, and their ACLs may name this identity.
 apiVersion: v1
 kind: Secret
 metadata:
   {{- include "grove.metadata" (list . "-superuser" (include "grove.retained" . | fromYaml)) | nindent 2 }}
-{{- if include "grove.isConnected" . }}
 data:
   {{- with $existing.data }}
   {{- toYaml . | nindent 2 }}
@@ -23,5 +22,4 @@ data:
   credential: {{ printf "digest:%s" $login | b64enc }}
   digest: {{ printf "admin:%s=" (trunc 27 $hash) | b64enc }}
   {{- end }}
-{{- end }}
 {{- end }}

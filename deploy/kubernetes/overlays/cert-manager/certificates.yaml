@@ -32,6 +32,7 @@ spec:
     - grove-6.grove-peers
     - grove-7.grove-peers
     - grove-8.grove-peers
+  commonName: grove
   ipAddresses:
     - 127.0.0.1
     - ::1
@@ -41,8 +42,8 @@ spec:
     - server auth
   privateKey:
     algorithm: ECDSA
-    size: 256
     rotationPolicy: Always
+    size: 256
   issuerRef:
     kind: Issuer
     name: grove-clients
@@ -78,8 +79,8 @@ spec:
     - client auth
   privateKey:
     algorithm: ECDSA
-    size: 256
     rotationPolicy: Always
+    size: 256
   issuerRef:
     kind: Issuer
     name: grove-peers

@@ -46,6 +46,7 @@ rules:
       - grove-bootstrap
     verbs:
       - get
+      - create
       - patch
   - apiGroups:
       - ""
@@ -55,4 +56,5 @@ rules:
       - grove-superuser
     verbs:
       - get
+      - create
       - patch

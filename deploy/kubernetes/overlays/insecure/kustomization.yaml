@@ -28,18 +28,6 @@ patches:
     target:
       kind: ServiceAccount
       name: grove-certificates
-  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-authorities"}}'
-    target:
-      kind: Secret
-      name: grove-authorities
-  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-client-tls"}}'
-    target:
-      kind: Secret
-      name: grove-client-tls
-  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-peer-tls"}}'
-    target:
-      kind: Secret
-      name: grove-peer-tls
   - patch: '{"$patch":"delete","apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","metadata":{"name":"grove:to-upgrade-without-tls-add-the-component-insecure"}}'
     target:
       kind: Role

@@ -42,7 +42,7 @@ export async function refreshSecrets(plan: SecretPlan, read: (name: string) => P
   const issuedFor = secret.annotations[REQUEST_ANNOTATION];
   if (current !== undefined && issuedFor === undefined)
     throw new CliError(
-      `the Secret ${plan.secret} holds a certificate from another issuer; set tls.mode=secrets to keep it, or delete the Secret and apply the chart again`,
+      `the Secret ${plan.secret} holds a certificate from another issuer; set tls.mode=secrets to keep it, or delete the Secret`,
     );
   const authority = await currentAuthority(side, await read(plan.authoritySecret));
   const usages: CertificateRequest['usages'] = side === 'peer' ? ['serverAuth', 'clientAuth'] : ['serverAuth'];

@@ -7,6 +7,12 @@ import { httpGet } from '../connections/http-get';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
+/** A server-side apply also creates a missing object. Unlike a POST, it is authorized by the object's name. */
+export interface Patch {
+  readonly type: 'merge-patch+json' | 'apply-patch+yaml';
+  readonly body: Fields;
+}
+
 export type ApiResult =
   /** `body` is empty if the response is not a JSON object. */
   | { readonly type: 'response'; readonly code: number; readonly body: Fields; readonly namespace: string }
@@ -19,14 +25,14 @@ const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1', configmaps: '/a
 
 /**
  * Reads one object in the pod's namespace from the Kubernetes API, with the pod's service account. Never rejects. For `namespaces`, it
- * reads the pod's namespace itself and ignores `name`. With `patch`, it first applies that JSON merge patch to the object.
+ * reads the pod's namespace itself and ignores `name`. With `patch`, it first applies that patch to the object.
  */
 export async function requestObject(
   { api, accountDir }: Pick<StatefulSet, 'api' | 'accountDir'>,
   resource: keyof typeof GROUPS,
   name: string,
   timeoutMs: number,
-  patch?: Fields,
+  patch?: Patch,
 ): Promise<ApiResult> {
   let account: readonly string[];
   try {
@@ -39,10 +45,14 @@ export async function requestObject(
   const ca = trustAnchors(Buffer.from(bundle));
   const namespacePath = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}`;
   const path = resource === 'namespaces' ? namespacePath : `${namespacePath}/${resource}/${encodeURIComponent(name)}`;
-  const headers = { authorization: `Bearer ${token}`, accept: 'application/json', 'content-type': 'application/merge-patch+json' };
-  const options = { ...api, method: patch === undefined ? 'GET' : 'PATCH', path, ca, headers };
+  const headers = {
+    authorization: `Bearer ${token}`,
+    accept: 'application/json',
+    ...(patch && { 'content-type': `application/${patch.type}` }),
+  };
+  const options = { ...api, ca, headers, ...(patch === undefined ? { path } : { method: 'PATCH', path: `${path}?fieldManager=grove` }) };
   try {
-    const { code, body } = await httpGet(options, timeoutMs, BODY_BYTES_MAX, patch && JSON.stringify(patch));
+    const { code, body } = await httpGet(options, timeoutMs, BODY_BYTES_MAX, patch && JSON.stringify(patch.body));
     return { type: 'response', code, body: fieldsOf(parsed(body.toString())), namespace };
   } catch (error) {
     return { type: 'failure', problem: `the Kubernetes API at ${api.host}:${api.port} is unreachable (${textOf(error)})` };

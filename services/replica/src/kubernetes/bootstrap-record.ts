@@ -1,9 +1,10 @@
 /**
  * The ConfigMap that lets a StatefulSet bootstrap only once, even if it loses all volumes. Its key `bootstrap` is absent at first. It holds
- * the incarnation of the first pod from before that pod bootstraps, and `done` after a pod has seen the cluster.
+ * the incarnation of the first pod from before that pod bootstraps, and `done` after a pod has seen the cluster. The pods create the
+ * ConfigMap, because a deployment tool could replace one that is in the chart.
  */
 import type { StatefulSet } from '../configuration/stateful-set';
-import { fieldsOf, requestObject, type Fields } from './api-request';
+import { fieldsOf, isNotFound, requestObject, type Fields, type Patch } from './api-request';
 
 const DONE = 'done';
 const TIMEOUT_MS = 5_000;
@@ -30,11 +31,13 @@ export function recordCluster(statefulSet: StatefulSet): Promise<RecordResult> {
 
 async function write(statefulSet: StatefulSet, value: string): Promise<RecordResult> {
   const name = recordName(statefulSet);
-  const request = async (patch?: Fields): Promise<Fields | string> => {
+  const request = async (patch?: Patch): Promise<Fields | string> => {
     const result = await requestObject(statefulSet, 'configmaps', name, TIMEOUT_MS, patch);
     if (result.type === 'failure') return result.problem;
-    if (result.code === 200 && result.body['kind'] === 'ConfigMap') return result.body;
-    return `cannot update the ConfigMap ${name} (HTTP status ${result.code}); apply the chart or the manifests again`;
+    if ([200, 201].includes(result.code) && result.body['kind'] === 'ConfigMap') return result.body;
+    if (patch === undefined && isNotFound(result.code, result.body))
+      return request({ type: 'apply-patch+yaml', body: emptyRecord(statefulSet) });
+    return `cannot update the ConfigMap ${name} (HTTP status ${result.code}); check that the pod's Role can get, create and patch it`;
   };
   const record = await request();
   if (typeof record === 'string') return { type: 'failure', problem: record };
@@ -43,6 +46,17 @@ async function write(statefulSet: StatefulSet, value: string): Promise<RecordRes
   if (stored !== undefined && value !== DONE) return { type: 'taken' };
   // A claim is conditional, because the read may be stale.
   const metadata = value === DONE ? {} : { resourceVersion: fieldsOf(record['metadata'])['resourceVersion'] };
-  const written = await request({ metadata, data: { bootstrap: value } });
+  const written = await request({ type: 'merge-patch+json', body: { metadata, data: { bootstrap: value } } });
   return typeof written === 'string' ? { type: 'failure', problem: written } : { type: 'recorded' };
+}
+
+/** Applying this to a record that another pod has just written leaves its data alone. */
+function emptyRecord(statefulSet: StatefulSet): Fields {
+  const labels = { 'app.kubernetes.io/name': 'grove', 'app.kubernetes.io/instance': statefulSet.name };
+  // Argo CD can mistake the record for its own by the instance label.
+  const annotations = {
+    'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+    'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+  };
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: recordName(statefulSet), labels, annotations } };
 }

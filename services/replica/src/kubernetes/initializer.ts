@@ -3,7 +3,7 @@ import type { Logger } from '../telemetry';
 import type { StatefulSet } from '../configuration/stateful-set';
 import { claimBootstrap, recordCluster, recordName } from './bootstrap-record';
 
-/** A member repeats its check of the record, which may have been deleted and applied again. */
+/** A member repeats its check of the record, which may have been deleted. */
 const RECHECK_MS = 60_000;
 /** Consecutive checks with one problem before it is logged. By then, a restarted API server is back, or a running cluster has replied. */
 const CHECKS_BEFORE_WARNING = 3;

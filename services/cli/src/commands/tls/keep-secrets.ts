@@ -1,4 +1,7 @@
-/** Implements the hidden `grove tls keep-secrets`, which the Helm chart runs in a pod. NODE_EXTRA_CA_CERTS names the API server's CA. */
+/**
+ * Implements the hidden `grove tls keep-secrets`, which the Helm chart runs in a pod. NODE_EXTRA_CA_CERTS names the API server's CA, and
+ * SECRET_METADATA holds the labels and annotations of new Secrets, in JSON.
+ */
 import { readFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -36,27 +39,33 @@ async function readSecret(name: string): Promise<Secret> {
     data: Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()])),
     annotations: metadata.annotations ?? {},
     update: async (stringData, annotations) => {
-      await request(name, { metadata: { resourceVersion, annotations }, stringData });
+      await request(name, { type: 'merge-patch+json', body: { metadata: { resourceVersion, annotations }, stringData } });
     },
   };
 }
 
-async function request(name: string, patch?: object): Promise<ApiSecret> {
-  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '' } = process.env;
+/** Returns the Secret after the patch. Without a patch, it reads the Secret, and creates an empty one if there is none. */
+async function request(name: string, patch?: { readonly type: string; readonly body: object }): Promise<ApiSecret> {
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '', SECRET_METADATA: metadata = '{}' } = process.env;
   // The kubelet rotates the token.
   const account = (file: string): string => readFileSync(`${ACCOUNT_DIR}/${file}`, 'utf8').trim();
   try {
     const url = `https://${isIPv6(host) ? `[${host}]` : host}:${port}/api/v1/namespaces/${account('namespace')}/secrets/${name}`;
-    const response = await fetch(url, {
-      ...(patch !== undefined && { method: 'PATCH', body: JSON.stringify(patch) }),
-      headers: { authorization: `Bearer ${account('token')}`, 'content-type': 'application/merge-patch+json' },
+    const response = await fetch(`${url}?fieldManager=grove`, {
+      ...(patch !== undefined && { method: 'PATCH', body: JSON.stringify(patch.body) }),
+      headers: { authorization: `Bearer ${account('token')}`, ...(patch && { 'content-type': `application/${patch.type}` }) },
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
     const body = (await response.json()) as ApiSecret & { readonly message?: string };
+    if (response.status === 404 && patch === undefined) {
+      // Unlike a POST, a server-side apply is authorized by the Secret's name.
+      const empty = { apiVersion: 'v1', kind: 'Secret', metadata: { ...(JSON.parse(metadata) as object), name } };
+      return await request(name, { type: 'apply-patch+yaml', body: empty });
+    }
     if (!response.ok) throw new Error(body.message);
     return body;
   } catch (error) {
     const cause = formatError(error instanceof Error ? (error.cause ?? error) : error);
-    throw new CliError(`cannot maintain the Secret ${name}: ${cause}; if the Secret or its Role is missing, apply the chart again`);
+    throw new CliError(`cannot maintain the Secret ${name}: ${cause}; check that the pod's Role can get, create and patch it`);
   }
 }
