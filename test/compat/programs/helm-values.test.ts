@@ -1,8 +1,10 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPolicy';
+import type { IService } from 'kubernetes-models/v1/Service';
 import { parse, parseAllDocuments } from 'yaml';
 import { newDataDirectory } from '../../cluster/repository';
-import { AS_INSTALL, chartDirectory, hasHelm, objectsFrom, withClaimDefaults } from '../../deploy/chart';
+import { AS_INSTALL, chartDirectory, hasHelm, objectsFrom, ofKind, withClaimDefaults, type KubernetesObject } from '../../deploy/chart';
 import { LATEST_COMMIT, recordedFile, ReleasedFile, releasedProgram } from '../release';
 
 /** The parts of a StatefulSet that Kubernetes refuses to change, besides its volume claim templates. */
@@ -44,10 +46,26 @@ function comparable(value: unknown, version: string): unknown {
   return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
 }
 
-function render(chart: string, valuesFile: string): object {
+/** Applies the changes that the release notes announce to the objects of the released chart. */
+function withUpgradeSteps(released: KubernetesObject[]): KubernetesObject[] {
+  const monitoring = '{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"monitoring"}}}';
+  const prometheus = { key: 'app.kubernetes.io/name', operator: 'In', values: ['prometheus', 'prometheus-agent'] };
+  const text = JSON.stringify(released.filter((object) => !['Secret', 'ConfigMap'].includes(object.kind) || 'data' in object))
+    .replaceAll('["get","patch"]', '["get","create","patch"]')
+    .replaceAll(/(\\?")localhost\1,(?=\1)/g, '$&$1grove.internal$1,')
+    .replace(monitoring, `$&,${JSON.stringify({ namespaceSelector: {}, podSelector: { matchExpressions: [prometheus] } })}`);
+  const objects = JSON.parse(text) as KubernetesObject[];
+  if (ofKind<IService>(objects, 'Service').some(({ spec }) => spec?.type === 'NodePort'))
+    delete ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.[0]?.from;
+  for (const { spec } of ofKind<{ spec: { issuerRef: { name: string }; privateKey: object } }>(objects, 'Certificate'))
+    if (spec.issuerRef.name === 'company') spec.privateKey = { rotationPolicy: 'Always' };
+  return objects;
+}
+
+function render(chart: string, valuesFile: string, change = (objects: KubernetesObject[]) => objects): object {
   const { appVersion } = parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8')) as { readonly appVersion: string };
   return comparable(
-    objectsFrom('helm', ['template', 'grove', chart, AS_INSTALL, '--namespace', 'prod', '--values', valuesFile]),
+    change(objectsFrom('helm', ['template', 'grove', chart, AS_INSTALL, '--namespace', 'prod', '--values', valuesFile])),
     appVersion,
   ) as object;
 }
@@ -62,7 +80,7 @@ function render(chart: string, valuesFile: string): object {
       const file = join(directory, 'values.yaml');
       try {
         writeFileSync(file, values);
-        const released = render(releasedProgram(ReleasedFile.chart), file);
+        const released = render(releasedProgram(ReleasedFile.chart), file, withUpgradeSteps);
         expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
         expect(render(chartDirectory, file)).toMatchObject(released);
       } finally {
