@@ -32,6 +32,7 @@ const packaging = ['integration/packaging/', 'archive/'];
 exports.areas = [
   { name: 'the Python guide', paths: /docs\/guides\/python/, tests: ['clients/python-package', 'repository/links'] },
   { name: 'the gRPC guide', paths: /docs\/guides\/grpc/, tests: ['clients/grpc/guide', 'docs/', 'repository/links'] },
+  { name: 'the gRPC examples', paths: /docs\/examples\//, tests: ['clients/grpc/', 'clients/java.test', 'repository/links'] },
   { name: 'the manual', paths: /docs\/|README/, tests: ['docs/', 'integration/recipes/recipes-readme', 'repository/links'] },
   { name: 'other documents', paths: /.*[.]md$/, tests: ['repository/links'] },
 

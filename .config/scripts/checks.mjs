@@ -93,7 +93,8 @@ const checks = [
     inputs: /^(packages\/java|test\/clients\/conformance\/java)\//,
     command: language('java'),
   },
-  { name: 'Rust (rustfmt, Clippy)', inputs: /^(test\/clients\/grpc\/rust|proto)\//, ...fixable('rust') },
+  { name: 'Rust (rustfmt, Clippy)', inputs: /^(docs\/examples\/rust|proto)\//, ...fixable('rust') },
+  { name: 'Ruby (RuboCop)', inputs: /[.]rb$|^[.]config\/rubocop/, ...fixable('ruby') },
 ];
 
 /** The commands of `npm run fix`, in order. */

@@ -22,8 +22,12 @@ const locked = readJson('package-lock.json').packages;
  * @param {string} directory
  */
 export function copyPackage(directory) {
-  for (const path of ['package.json', 'README.md', 'LICENSE', ...rootPackage.files]) {
-    cpSync(join(repositoryRoot, path), join(directory, path), { recursive: true, filter: (source) => basename(source) !== '.cache' });
+  const included = rootPackage.files.filter((path) => !path.startsWith('!'));
+  // Every exclusion has the form `!**/NAME`.
+  const excluded = ['.cache', '.gitignore', ...rootPackage.files.filter((path) => path.startsWith('!')).map((path) => basename(path))];
+  const filter = (/** @type {string} */ source) => !excluded.includes(basename(source));
+  for (const path of ['package.json', 'README.md', 'LICENSE', ...included]) {
+    cpSync(join(repositoryRoot, path), join(directory, path), { recursive: true, filter });
   }
   for (const path of runtimeDependencies()) {
     const from = join(repositoryRoot, path);

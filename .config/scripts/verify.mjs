@@ -3,7 +3,7 @@
  * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
  * does not change any tracked file.
  *
- * The checks of Python, Go, Java and Rust code are skipped if the language is not installed. `--no-skips` counts that as a failure.
+ * The checks of Python, Go, Java, Ruby and Rust code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  */
 import { allChecks, runChecks, summarize } from './checks.mjs';
 import { ensureInstalled, ensureNodeVersion, runMain } from './setup.mjs';

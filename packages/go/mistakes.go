@@ -23,7 +23,7 @@ var (
 )
 
 // findMistakes returns an error if every endpoint has failed because of its port or the TLS settings, and otherwise
-// nil. test/clients/conformance/failover-rules.md has the rules of all clients.
+// nil. docs/reference/failover-rules.md has the rules of all clients.
 func (d *dialer) findMistakes(ctx context.Context, failures []*Error) *Error {
 	var mistakes []string
 	for i, endpoint := range d.config.Endpoints {

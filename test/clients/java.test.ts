@@ -13,7 +13,7 @@ import { guideBlock } from './guide-blocks';
 jest.setTimeout(300_000);
 
 const run = promisify(execFile);
-const EXAMPLE = join(repositoryRoot, 'test', 'clients', 'java', 'grpc');
+const EXAMPLE = join(repositoryRoot, 'docs', 'examples', 'java');
 const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-version']).status === 0);
 
 (hasJava ? describe : describe.skip)('the Java guide (needs a JDK and Maven)', () => {
@@ -46,7 +46,10 @@ const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-versio
 
   describe('the gRPC example', () => {
     const increment = (endpoints: readonly string[], path: string): Promise<{ stdout: string }> =>
-      run('java', ['-cp', 'target/classes:target/dependency/*', 'example.Counter', endpoints.join(','), path], { cwd: EXAMPLE });
+      run('java', ['-cp', 'target/classes:target/dependency/*', 'example.Counter', path], {
+        cwd: EXAMPLE,
+        env: { ...process.env, GROVE_ENDPOINTS: endpoints.join(',') },
+      });
 
     test('builds and runs with the documented commands', async () => {
       const commands = guideBlock('grpc.md', 'Java', 'sh').replace(/127\.0\.0\.1:7411\S*/, cluster.endpoints().join(','));

@@ -1,45 +1,13 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { deadLinks, filesBelow, linksOf } from '../docs/links';
 
 const root = join(__dirname, '..', '..');
-const IGNORED = new Set(['node_modules', 'dist', '.git', '.grove', 'coverage']);
-
-function filesBelow(directory: string): string[] {
-  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-    if (IGNORED.has(entry.name)) return [];
-    return entry.isDirectory() ? filesBelow(join(directory, entry.name)) : [join(directory, entry.name)];
-  });
-}
-
 const files = filesBelow(root);
 const pages = files.filter((file) => file.endsWith('.md'));
-const withoutCodeBlocks = (file: string): string => readFileSync(file, 'utf8').replace(/^ *```[^]*?^ *```/gm, '');
-
-/** Returns the anchors of a page's headings, as GitHub derives them. */
-function anchorsOf(file: string): string[] {
-  return [...withoutCodeBlocks(file).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-'),
-  );
-}
-
-function linksOf(page: string): { link: string; target: string; anchor: string | undefined }[] {
-  const text = withoutCodeBlocks(page).replace(/`[^`\n]*`/g, '');
-  return [...text.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = '']) => {
-    const [path = '', anchor] = link.split('#');
-    return /^[a-z]+:/.test(link) ? [] : [{ link, target: path === '' ? page : resolve(dirname(page), path), anchor }];
-  });
-}
 
 test('every relative link leads to an existing file and heading', () => {
-  const broken = pages.flatMap((page) =>
-    linksOf(page)
-      .filter(({ target, anchor }) => !existsSync(target) || (anchor !== undefined && !anchorsOf(target).includes(anchor)))
-      .map(({ link }) => `${relative(root, page)}: ${link}`),
-  );
-  expect(broken).toEqual([]);
+  expect(deadLinks(root)).toEqual([]);
 });
 
 test('the README links to the index, which links to every other page of the manual', () => {
@@ -50,10 +18,10 @@ test('the README links to the index, which links to every other page of the manu
   expect(pages.filter((page) => page.startsWith(join(root, 'docs')) && !linked.includes(page))).toEqual([]);
 });
 
-test('every page that a message or comment names exists', () => {
-  const sources = files.filter((file) => /\.(tsx?|mjs|cjs|proto|ya?ml)$/.test(file));
+test('every page that a message, a comment or another page names exists', () => {
+  const sources = files.filter((file) => /\.(tsx?|mjs|cjs|proto|ya?ml|md|rb)$/.test(file));
   const missing = sources.flatMap((file) =>
-    [...readFileSync(file, 'utf8').matchAll(/(?<![\w/.-])(?:docs|deploy|packages|services|proto|test)\/[\w/-]+\.md\b/g)]
+    [...readFileSync(file, 'utf8').matchAll(/(?<![\w/.-])(?:[.]config|docs|deploy|packages|services|proto|test)\/[\w/-]+\.md\b/g)]
       .filter(([path]) => !existsSync(join(root, path)))
       .map(([path]) => `${relative(root, file)}: ${path}`),
   );

@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 import { node } from '../tools.mjs';
 
-const sources = ['packages/go', 'test'];
+const sources = ['docs/examples/go', 'packages/go', 'test'];
 /** The modules that are type-checked. The others have large dependencies that CI never builds, so they are only formatted. */
 const modules = [
+  'docs/examples/go',
   'packages/go',
   'test/clients/conformance/go',
   'test/clients/zookeeper/go',

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python|rust`.
+ * Lints and type-checks the code in a language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python|ruby|rust`.
  * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,6 +9,7 @@ import { toolMissingExitCode } from '../tools.mjs';
 import * as go from './go.mjs';
 import * as java from './java.mjs';
 import * as python from './python.mjs';
+import * as ruby from './ruby.mjs';
 import * as rust from './rust.mjs';
 
 /**
@@ -30,8 +31,8 @@ function run({ command: [file = '', ...args], directory = repositoryRoot, mustBe
   return false;
 }
 
-const language = { go, java, python, rust }[process.argv[2] ?? ''];
-if (language === undefined) throw new Error('Usage: main.mjs go|java|python|rust [--fix]');
+const language = { go, java, python, ruby, rust }[process.argv[2] ?? ''];
+if (language === undefined) throw new Error('Usage: main.mjs go|java|python|ruby|rust [--fix]');
 const missing = language.missingTool();
 if (missing !== null) {
   console.log(`Skipped, because it needs ${missing}.`);

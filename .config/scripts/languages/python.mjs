@@ -10,7 +10,7 @@ const requirements = join(project, 'requirements-dev.txt');
 const generator = join(project, 'scripts', 'generate.py');
 /** Code that follows the package's own rules. The programs that test other projects' clients are checked for errors only. */
 const strict = ['--config', join(project, 'pyproject.toml'), project, 'test/clients/conformance/python', 'test/bench/load/python-client'];
-const others = ['--isolated', '--select', 'E4,E7,E9,F', '--exclude', 'test/clients/conformance', 'test', 'packages/zookeeper-wire'];
+const others = ['--isolated', '--select', 'E4,E7,E9,F', '--exclude', 'test/clients/conformance', 'test', 'docs', 'packages/zookeeper-wire'];
 
 /** @returns {string | null} */
 export function missingTool() {

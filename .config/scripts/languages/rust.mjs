@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 
-const directory = join(repositoryRoot, 'test', 'clients', 'grpc', 'rust');
+const directory = join(repositoryRoot, 'docs', 'examples', 'rust');
 /** The tests build into the same directory (test/clients/grpc/rust-example.ts). */
 const target = join(repositoryRoot, '.grove', 'cargo');
 

@@ -1,4 +1,4 @@
-/** Recognizes a wrong port or wrong TLS settings, which no retry can fix. test/clients/conformance/failover-rules.md has the rules of all clients. */
+/** Recognizes a wrong port or wrong TLS settings, which no retry can fix. docs/reference/failover-rules.md has the rules of all clients. */
 import { connect } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { dialOptions } from '@grove/platform/name-cache';

@@ -1,4 +1,4 @@
-/** Tests every client against the numbered rules of failover-rules.md. Rule 6 needs a fake clock, so each client tests it itself. */
+/** Tests every client against the numbered rules of docs/reference/failover-rules.md. Rule 6 needs a fake clock, so unit tests cover it. */
 import { linksBetween } from '../../chaos/network';
 import { driverPrograms } from './driver-programs';
 import { checkFailover, FAILOVER_MS_MAX } from './timeliness/failover';

@@ -1,4 +1,4 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { cpSync, readdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -7,23 +7,37 @@ import { FatalProbeError, until } from '../../cluster/until';
 import { cachedBuild, runBuildCommand } from '../build-cache';
 import { guideBlock } from '../guide-blocks';
 import { pythonWith } from '../python-environment';
-import { goProgram } from './grpc-clients';
 
 const PROTO = join(repositoryRoot, 'proto');
 const CLIENTS = join(repositoryRoot, 'test', 'clients');
-const JAVA_PROJECT = join(CLIENTS, 'java', 'grpc');
+export const EXAMPLES = join(repositoryRoot, 'docs', 'examples');
+const GO_PROJECT = join(EXAMPLES, 'go');
+const JAVA_PROJECT = join(EXAMPLES, 'java');
+export const RUBY_EXAMPLE = join(EXAMPLES, 'ruby', 'worker.rb');
+
+export const hasRuby = spawnSync('sh', ['-c', 'command -v protoc && command -v grpc_ruby_plugin && ruby -r grpc -e ""']).status === 0;
 
 const filesIn = (directory: string): string[] => readdirSync(directory).map((name) => join(directory, name));
 
-/** Starts a program that works on the znode `path`. `endpoints` is a comma-separated list, or one address. */
-type Launcher = (endpoints: string, path: string) => ChildProcessWithoutNullStreams;
+/** Starts a program that works on the znode `path`. `env` has the endpoints and the TLS files. */
+export type Launcher = (env: NodeJS.ProcessEnv, path: string) => ChildProcessWithoutNullStreams;
 
 function found<T extends object>(result: T | { readonly missing: string }): T {
   if ('missing' in result) throw new Error(result.missing);
   return result;
 }
 
-/** Builds the three programs. This blocks the event loop, so call it before starting a cluster. */
+/** Generates the stubs with the guide's command. */
+export function buildRubyExample(): Launcher {
+  const stubs = found(
+    cachedBuild('grpc-ruby-stubs', filesIn(join(PROTO, 'grove', 'v1')), (directory) =>
+      runBuildCommand('sh', ['-ec', guideBlock('grpc.md', 'C++, C#, PHP and Ruby', 'sh')], directory, { PROTO }),
+    ),
+  );
+  return (env, path) => spawn('ruby', ['-I', stubs.directory, RUBY_EXAMPLE, PROTO, path], { env });
+}
+
+/** Builds the four programs. This blocks the event loop, so call it before starting a cluster. */
 export function buildPrograms(): Record<string, Launcher> {
   const protocol = filesIn(join(PROTO, 'grove', 'v1'));
   const { python } = found(pythonWith(join(CLIENTS, 'python', 'requirements.txt')));
@@ -33,7 +47,11 @@ export function buildPrograms(): Record<string, Launcher> {
       runBuildCommand('sh', ['-ec', guideBlock('grpc.md', 'Python', 'sh')], directory, { PROTO, PATH }),
     ),
   );
-  const go = found(goProgram('failover'));
+  const go = found(
+    cachedBuild('grpc-go-failover', [...filesIn(GO_PROJECT), ...protocol], (directory) =>
+      runBuildCommand('go', ['build', '-o', join(directory, 'failover')], GO_PROJECT),
+    ),
+  );
   const javaSources = [join(JAVA_PROJECT, 'pom.xml'), ...filesIn(join(JAVA_PROJECT, 'src', 'main', 'java', 'example')), ...protocol];
   const java = found(
     cachedBuild('grpc-java-failover', javaSources, (directory) => {
@@ -44,11 +62,12 @@ export function buildPrograms(): Record<string, Launcher> {
     }),
   );
   const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${java.directory}${delimiter}${join(java.directory, '*')}`];
-  const env = { ...process.env, PYTHONPATH: stubs.directory, PYTHONDONTWRITEBYTECODE: '1' };
+  const pythonEnv = { PYTHONPATH: stubs.directory, PYTHONDONTWRITEBYTECODE: '1' };
   return {
-    grpcio: (endpoints, path) => spawn(python, [join(CLIENTS, 'grpc', 'python', 'failover.py'), endpoints, PROTO, path], { env }),
-    'grpc-go': (endpoints, path) => spawn(join(go.directory, 'failover'), [endpoints, PROTO, path]),
-    'grpc-java': (endpoints, path) => spawn('java', [...jvm, 'example.Failover', endpoints, path]),
+    grpcio: (env, path) => spawn(python, [join(EXAMPLES, 'python', 'failover.py'), PROTO, path], { env: { ...env, ...pythonEnv } }),
+    'grpc-go': (env, path) => spawn(join(go.directory, 'failover'), [PROTO, path], { env }),
+    'grpc-java': (env, path) => spawn('java', [...jvm, 'example.Failover', path], { env }),
+    ruby: buildRubyExample(),
   };
 }
 
@@ -58,11 +77,14 @@ export class RunningProgram {
   private stderr = '';
   private hasEnded = false;
 
+  /** @param ignored Matches the lines that are not recorded. */
   constructor(
     readonly name: string,
     private readonly child: ChildProcessWithoutNullStreams,
+    ignored?: RegExp,
   ) {
     createInterface(child.stdout).on('line', (line) => {
+      if (ignored?.test(line) === true) return;
       const [activity = '', zxid, ...detail] = line.split(' ');
       this.lines.push({ activity, zxid: Number(zxid), detail: detail.join(' '), atMs: performance.now() });
     });

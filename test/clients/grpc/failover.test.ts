@@ -1,21 +1,26 @@
 /**
- * Runs generated clients that follow the gRPC guide through the same faults: three gRPC libraries, each with a list of replicas and behind
+ * Runs the gRPC guide's examples through the same faults on a secure cluster: four gRPC libraries, each with a list of replicas and behind
  * one address. Every program prints these lines, and exits if a call fails for good:
  *
  * - `renewal`, or `lapse` if its leadership was no longer valid when the renewal arrived
  * - `write ZXID` for a fenced write with a request ID, and `event ZXID` for each change that its watch receives
  * - `read` for a read that relies on the service config and the channel settings alone
  *
- * Set GROVE_PRINT_FAILOVER to print the times for the guide.
+ * The Ruby example also works on a queue. Set GROVE_PRINT_FAILOVER to print the times for the guide.
  */
 import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type TlsOptions } from '@grove/typescript';
+import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import type { GroveCluster } from '../../cluster/grove-cluster';
-import { UnaryClient } from '../../cluster/unary-client';
+import { newDataDirectory } from '../../cluster/repository';
 import { pause, until } from '../../cluster/until';
 import { withPartitionableCluster } from '../../integration/replication/partitionable-cluster';
-import { buildPrograms, progress, RunningProgram } from './failover-programs';
+import { buildPrograms, hasRuby, progress, RunningProgram } from './failover-programs';
 import { freeze, kill } from './replica-faults';
+import { addTeam, secureOptions, TEAM_PATH } from './secure-cluster';
 
 /** How long the balancer keeps sending new connections to a faulty replica, as if its readiness probe had not noticed yet. */
 const PROBE_DELAY_MS = 1_000;
@@ -23,6 +28,8 @@ const PROBE_DELAY_MS = 1_000;
 const GAP_MS_MAX = { write: 5_000, event: 5_000, renewal: 5_000, read: 18_000 };
 type Activity = keyof typeof GAP_MS_MAX;
 const ALL = Object.keys(GAP_MS_MAX) as Activity[];
+/** The renewal of a queue item must not hide a pause in the renewals of the lock. */
+const ITEM_RENEWAL = /^renewal .*-jobs$/;
 
 interface Fault {
   readonly name: string;
@@ -45,31 +52,66 @@ function faultsOf(cluster: GroveCluster, isolate: (id: number) => () => void, ba
   ];
 }
 
-async function sync(endpoint: string): Promise<void> {
-  const client = new UnaryClient(endpoint);
-  await client.sync().finally(() => client.close());
+async function sync(endpoint: string, tls: TlsOptions): Promise<void> {
+  await using client = await connect({ endpoints: [endpoint], tls });
+  await client.sync(TEAM_PATH);
 }
+
+/** Puts the numbers 1, 2, ... into the Ruby example's queue until `signal` aborts. Returns the squares that it must store. */
+async function produce(grove: Recipes, path: string, signal: AbortSignal): Promise<number[]> {
+  const squares: number[] = [];
+  for (let n = 1; !signal.aborted; n++) {
+    await grove.queue(`${path}-jobs`).put(String(n));
+    squares.push(n ** 2);
+    await pause(250);
+  }
+  return squares;
+}
+
+/** Waits until the Ruby example's queue is empty, and returns the stored results in ascending order. */
+async function resultsOf({ client }: Recipes, path: string): Promise<number[]> {
+  const entries = `${path}-jobs/entries`;
+  await until('the queue is empty', 30_000, async () => (await client.getChildren(entries)).children.length === 0);
+  const { nodes } = await client.getSubtree(`${path}-results`);
+  return nodes.flatMap(({ data }) => (data.length === 0 ? [] : Number(Buffer.from(data).toString()))).sort((a, b) => a - b);
+}
+
+let directory: string;
+beforeAll(() => {
+  directory = newDataDirectory('grpc-failover-tls');
+});
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync('sh', ['-c', `command -v ${command}`]).status === 0);
 
-(hasTools ? test : test.skip)(
-  'generated clients keep their leadership, write exactly once and miss no event while the leader fails (needs Python, Go and Maven)',
+(hasTools && hasRuby ? test : test.skip)(
+  'generated clients keep their leadership, write exactly once and miss no event while the leader fails (needs Python, Go, Maven and Ruby)',
   async () => {
     const launchers = Object.entries(buildPrograms());
-    await withPartitionableCluster({ name: 'grpc-failover' }, async (cluster, isolate) => {
+    const certificates = join(directory, 'tls');
+    await withPartitionableCluster(await secureOptions('grpc-failover', certificates), async (cluster, isolate) => {
+      const { tls, environment } = await addTeam(cluster, certificates);
       const balancer = await FaultProxy.start(cluster.endpoint(await cluster.leader()));
-      const admin = new UnaryClient(cluster.endpoint(1));
+      const grove = await connectRecipes({ endpoints: cluster.endpoints(), tls });
+      const stopping = new AbortController();
       const programs: RunningProgram[] = [];
       try {
-        const routes = Object.entries({ list: cluster.endpoints().join(','), 'one-address': balancer.endpoint });
+        // The list has host names, which gRPC's C core does not resolve by itself.
+        const list = cluster.endpoints().map((endpoint) => endpoint.replace('127.0.0.1', 'localhost'));
+        const routes = Object.entries({ list, 'one-address': [balancer.endpoint] });
         const runs = routes.flatMap(([route, endpoints]) =>
-          launchers.map(([library, launch]) => ({ path: `/${library}-${route}`, endpoints, launch })),
+          launchers.map(([library, launch]) => ({ library, path: `${TEAM_PATH}/${library}-${route}`, endpoints, launch })),
         );
-        for (const { path } of runs) await admin.create(path);
+        for (const { path } of runs) await grove.client.create(path, '');
         // A watch at a lagging replica would report the creation.
-        await Promise.all(cluster.endpoints().map(sync));
-        for (const { path, endpoints, launch } of runs) programs.push(new RunningProgram(path, launch(endpoints, path)));
+        await Promise.all(cluster.endpoints().map((endpoint) => sync(endpoint, tls)));
+        for (const { path, endpoints, launch } of runs)
+          programs.push(new RunningProgram(path, launch(environment(endpoints), path), ITEM_RENEWAL));
         await progress(programs, ALL, 60_000);
+        const workers = runs.filter(({ library }) => library === 'ruby');
+        const produced = Promise.all(workers.map(({ path }) => produce(grove, path, stopping.signal)));
+        // A failure is reported below, unless an earlier one ends the test.
+        produced.catch(() => undefined);
 
         const tooSlow: string[] = [];
         for (const { name, activities, start } of faultsOf(cluster, isolate, balancer)) {
@@ -97,6 +139,10 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
         }
         expect(tooSlow).toEqual([]);
 
+        stopping.abort();
+        const squares = await produced;
+        expect(await Promise.all(workers.map(({ path }) => resultsOf(grove, path)))).toEqual(squares);
+
         for (const program of programs) {
           const writes = program.zxidsOf('write');
           await until('the last event arrives', 10_000, () => program.zxidsOf('event').length >= writes.length);
@@ -110,7 +156,8 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
         }
       } finally {
         for (const program of programs) program.kill();
-        admin.close();
+        stopping.abort();
+        await grove.close();
         await balancer.close();
       }
     });

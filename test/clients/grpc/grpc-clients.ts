@@ -81,7 +81,7 @@ function resultsOf(report: string): { readonly title: string; readonly hasFailed
 }
 
 /** Builds a program from the module in `go/`. */
-export function goProgram(name: string): ReturnType<typeof cachedBuild> {
+function goProgram(name: string): ReturnType<typeof cachedBuild> {
   const source = join(HERE, 'go');
   const files = [join(source, 'go.mod'), ...readdirSync(join(source, name)).map((file) => join(source, name, file))];
   const kept = cachedBuild(`grpc-go-${name}`, files, (directory) =>

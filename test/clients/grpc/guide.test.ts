@@ -45,7 +45,7 @@ describe('the service configs', () => {
 });
 
 test('the code under "Channel settings" is that of the Python program in failover.test.ts', () => {
-  const program = 'test/clients/grpc/python/failover.py';
+  const program = 'docs/examples/python/failover.py';
   const unindented = (code: string): string => code.replaceAll(/^[ \t]+/gm, '');
   expect(unindented(textOf(program))).toContain(unindented(guideBlock('grpc.md', 'Channel settings', 'python')));
 });

@@ -57,7 +57,7 @@ async function work(client: Client, handled: string[]): Promise<never> {
       await victim.call('queuePut', { path, data: 'abandoned' });
       await victim.open('queueTake', { path });
 
-      const rust = startRustExample(cluster, ROOT);
+      const rust = startRustExample(cluster, null, ROOT);
       const child = spawn(kazoo.python, [join(ZOOKEEPER_CLIENTS, 'kazoo_queue_worker.py'), cluster.zooKeeperEndpoints().join(','), path]);
       const kazooWorker = new RunningProgram('kazoo', child);
       cluster.closed.addEventListener('abort', () => kazooWorker.kill());

@@ -1,20 +1,22 @@
 /**
- * Runs the example in rust/, which uses only generated stubs. It prints these lines, and exits if a call fails for good:
+ * Runs the example in docs/examples/rust on a secure cluster. It prints these lines, and exits if a call fails for good:
  *
  * - `elected TOKEN` and `deposed TOKEN`, and `write ZXID` for each fenced write in between
  * - `config ZXID JSON` for each configuration that it publishes
  * - `completed ZXID DATA`, `released ZXID ITEM` or `expired TOKEN ITEM` for each item of its queue
  * - `discarded ZXID after N attempts: ERROR` for each dead letter
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { adminCall } from '@grove/typescript/admin-call';
 import { connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { newDataDirectory } from '../../cluster/repository';
 import { pause, until } from '../../cluster/until';
 import { progress, type RunningProgram } from './failover-programs';
 import { killAndFreeze } from './replica-faults';
 import { buildRustExample, hasRust, RUST_PROJECT, startRustExample, storedResults } from './rust-example';
+import { addTeam, secureOptions, type Team } from './secure-cluster';
 
 const WAIT_MS = 30_000;
 
@@ -31,61 +33,66 @@ function configAfter(root: string, step: number): Record<string, string> {
 }
 
 (hasRust ? describe : describe.skip)('the Rust example (needs Rust)', () => {
+  let directory: string;
   let cluster: GroveCluster;
+  let team: Team;
   let grove: Recipes;
   const reports = (program: RunningProgram, activity: string, count = 1): Promise<unknown> =>
     until(`${program.name} reports ${count} of "${activity}"`, WAIT_MS, () => program.timesOf(activity).length >= count);
 
   beforeAll(async () => {
     buildRustExample();
-    cluster = await GroveCluster.start({ name: 'rust-example' });
-    grove = await connectRecipes({ endpoints: cluster.endpoints() });
+    directory = newDataDirectory('rust-tls');
+    cluster = await GroveCluster.start(await secureOptions('rust-example', join(directory, 'tls')));
+    team = await addTeam(cluster, join(directory, 'tls'));
+    grove = await connectRecipes({ endpoints: cluster.endpoints(), tls: team.tls });
   }, 600_000);
 
   afterAll(async () => {
     await grove.close();
     await cluster.close();
+    rmSync(directory, { recursive: true });
   });
 
   const describeQueue = (path: string): Promise<unknown> =>
-    adminCall(cluster.endpoint(1), 'DescribeQueue', { path }, {}, { linearizable: true });
+    adminCall(cluster.endpoint(1), 'DescribeQueue', { path }, { tls: team.tls }, { linearizable: true });
 
   test('hands an item back while its configuration is incomplete, and completes it afterwards', async () => {
-    await grove.client.put('/paused/config/greeting', 'Hi', { parents: true });
-    const program = startRustExample(cluster, '/paused');
-    await until('the worker waits', WAIT_MS, async () => ((await grove.client.exists('/paused/jobs/line'))?.numChildren ?? 0) > 0);
-    await grove.client.delete('/paused/config/greeting');
+    await grove.client.put('/team/paused/config/greeting', 'Hi', { parents: true });
+    const program = startRustExample(cluster, team, '/team/paused');
+    await until('the worker waits', WAIT_MS, async () => ((await grove.client.exists('/team/paused/jobs/line'))?.numChildren ?? 0) > 0);
+    await grove.client.delete('/team/paused/config/greeting');
     await reports(program, 'config', 2);
-    await grove.queue('/paused/jobs').put('Ada');
+    await grove.queue('/team/paused/jobs').put('Ada');
     await reports(program, 'released');
-    expect(await describeQueue('/paused/jobs')).toMatchObject({ ready: 1, active: 0, failedItems: [] });
-    await grove.client.put('/paused/config/greeting', 'Hello');
+    expect(await describeQueue('/team/paused/jobs')).toMatchObject({ ready: 1, active: 0, failedItems: [] });
+    await grove.client.put('/team/paused/config/greeting', 'Hello');
     await reports(program, 'completed');
-    expect(await storedResults(grove.client, '/paused')).toEqual(['Hello Ada']);
+    expect(await storedResults(grove.client, '/team/paused')).toEqual(['Hello Ada']);
     program.kill();
   });
 
   test('fails an item until it is a dead letter, and then reports and deletes it', async () => {
-    await grove.client.put('/poison/config/greeting', 'Hello', { parents: true });
-    await grove.queue('/poison/jobs').put(Uint8Array.of(0xff));
-    const program = startRustExample(cluster, '/poison');
+    await grove.client.put('/team/poison/config/greeting', 'Hello', { parents: true });
+    await grove.queue('/team/poison/jobs').put(Uint8Array.of(0xff));
+    const program = startRustExample(cluster, team, '/team/poison');
     await reports(program, 'discarded');
     expect(program.detailsOf('discarded')).toEqual(['after 3 attempts: the name is not UTF-8']);
-    expect(await describeQueue('/poison/jobs')).toMatchObject({ ready: 0, delayed: 0, active: 0, dead: 0 });
+    expect(await describeQueue('/team/poison/jobs')).toMatchObject({ ready: 0, delayed: 0, active: 0, dead: 0 });
     program.kill();
   });
 
   test('hands over after its lock node is deleted, and stands for election again', async () => {
-    const first = startRustExample(cluster, '/handover');
+    const first = startRustExample(cluster, team, '/team/handover');
     await reports(first, 'write');
     const candidates = async (): Promise<readonly string[]> =>
-      (await grove.client.getChildren('/handover/leader', { consistency: 'linearizable' })).children;
+      (await grove.client.getChildren('/team/handover/leader', { consistency: 'linearizable' })).children;
     const [lockNode = ''] = await candidates();
-    const second = startRustExample(cluster, '/handover', 2);
+    const second = startRustExample(cluster, team, '/team/handover', 2);
     await until('both are candidates', WAIT_MS, async () => (await candidates()).length === 2);
     expect(second.timesOf('elected')).toEqual([]);
 
-    await grove.client.delete(`/handover/leader/${lockNode}`);
+    await grove.client.delete(`/team/handover/leader/${lockNode}`);
     await Promise.all([reports(first, 'deposed'), reports(second, 'write')]);
     await until('both are candidates again', WAIT_MS, async () => (await candidates()).length === 2);
     expect(first.timesOf('elected')).toHaveLength(1);
@@ -94,11 +101,11 @@ function configAfter(root: string, step: number): Record<string, string> {
 
   test('keeps its leadership, writes exactly once and misses no change while replicas are killed and frozen', async () => {
     // One instance starts at each replica.
-    const instances = cluster.ids.map((id) => ({ id, root: `/service-${id}` }));
+    const instances = cluster.ids.map((id) => ({ id, root: `/team/service-${id}` }));
     const initial = instances.flatMap(({ root }) => Object.entries(configAfter(root, 0)));
     for (const { root } of instances) await grove.client.create(root, '');
     await grove.client.multi(initial.map(([path, data]) => ({ type: 'create', path, data })));
-    const runs = instances.map(({ id, root }) => ({ root, program: startRustExample(cluster, root, id) }));
+    const runs = instances.map(({ id, root }) => ({ root, program: startRustExample(cluster, team, root, id) }));
     const recovered = (): Promise<void> =>
       progress(
         runs.map(({ program }) => program),

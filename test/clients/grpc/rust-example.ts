@@ -4,9 +4,10 @@ import type { GroveClient } from '@grove/typescript';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
-import { RunningProgram } from './failover-programs';
+import { EXAMPLES, RunningProgram } from './failover-programs';
+import type { Team } from './secure-cluster';
 
-export const RUST_PROJECT = join(repositoryRoot, 'test', 'clients', 'grpc', 'rust');
+export const RUST_PROJECT = join(EXAMPLES, 'rust');
 const TARGET = join(repositoryRoot, '.grove', 'cargo');
 
 export const hasRust = spawnSync('cargo', ['--version']).status === 0;
@@ -17,17 +18,18 @@ export function buildRustExample(): void {
   if (failure !== null) throw new Error(failure);
 }
 
-/** Starts the example, which first connects to the replica `first`, and runs until the cluster is closed. */
-export function startRustExample(cluster: GroveCluster, root: string, first = 1): RunningProgram {
+/** Starts the example, in plaintext if `team` is null. It first connects to the replica `first`, and runs until the cluster is closed. */
+export function startRustExample(cluster: GroveCluster, team: Team | null, root: string, first = 1): RunningProgram {
   const endpoints = cluster.endpoints([first, ...cluster.ids.filter((id) => id !== first)]);
-  const program = new RunningProgram(`Rust on ${root}`, spawn(join(TARGET, 'debug', 'grove-example'), [endpoints.join(','), root]));
+  const env = team?.environment(endpoints) ?? { GROVE_ENDPOINTS: endpoints.join(',') };
+  const program = new RunningProgram(`Rust on ${root}`, spawn(join(TARGET, 'debug', 'grove-example'), [root], { env }));
   cluster.closed.addEventListener('abort', () => program.kill());
   return program;
 }
 
 /** Returns the results that the example has stored with its completions, sorted. */
 export async function storedResults(client: GroveClient, root: string): Promise<string[]> {
-  await client.sync('/');
+  await client.sync(root);
   const { nodes } = await client.getSubtree(`${root}/results`);
   return nodes
     .filter(({ path }) => path !== `${root}/results`)

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { buildSync } from 'esbuild';
 import { repositoryRoot } from '../../cluster/repository';
+import { deadLinks, filesBelow } from '../../docs/links';
 import { runTutorial } from '../../docs/run-tutorial';
 import { withScript } from '../../repository/build-script';
 import { inaccessibleEntries } from '../../smoke/inaccessible-entries';
@@ -36,6 +37,17 @@ beforeAll(() => {
   run('npm', ['install', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', ...packed.map((name) => `./${name}`)]);
 }, 3 * minutes);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+const installed = join(project, 'node_modules', 'grovekeeper');
+const shippedFiles = (directory: string): string[] => filesBelow(directory).map((file) => relative(directory, file));
+
+test("the package's manual has no dead link, and comes with the systemd unit and the examples", () => {
+  const examples = ['go/main.go', 'java/pom.xml', 'python/failover.py', 'ruby/worker.rb', 'rust/Cargo.toml'];
+  const systemd = ['deploy/systemd/grove.service', 'deploy/systemd/grove.env'];
+  const expected = ['README.md', 'docs/README.md', ...systemd, ...examples.map((file) => `docs/examples/${file}`)];
+  expect(shippedFiles(installed)).toEqual(expect.arrayContaining(expected));
+  expect(deadLinks(installed)).toEqual([]);
+});
 
 const program = `
 import { connect, startReplica, type LocalCluster } from 'grovekeeper';
@@ -125,6 +137,12 @@ test.each(['before', 'after'])(
     runScript('install-package.mjs', join(work, 'image'));
     expect(inaccessibleEntries(join(work, 'image'))).toEqual([]);
     expect(inaccessibleEntries(archive()).filter((entry) => entry !== '.')).toEqual([]);
+  });
+
+  test('the archive has the files of the package, and neither has the build output of an example', () => {
+    const inArchive = shippedFiles(archive('lib', 'grovekeeper'));
+    expect(inArchive.toSorted()).toEqual(shippedFiles(installed).toSorted());
+    expect(inArchive.filter((file) => file.includes('/target/'))).toEqual([]);
   });
 
   describe('the installed package', () => {

@@ -35,7 +35,7 @@ export interface ConnectionMonitorDeps {
   onLost(reason: string): void;
 }
 
-/** Applies the failover rules (test/clients/conformance/failover-rules.md): sends pings, keeps the session confirmed, and drops a faulty connection. */
+/** Applies the failover rules (docs/reference/failover-rules.md): sends pings, keeps the session confirmed, and drops a faulty connection. */
 export class ConnectionMonitor {
   private tickTimer: TimerHandle | null = null;
   private tickDueMs = Infinity;

@@ -1,6 +1,6 @@
 import { defaultSessionOptions } from './session-options';
 
-/** The time limits of the failover rules (test/clients/conformance/failover-rules.md), in milliseconds. */
+/** The time limits of the failover rules (docs/reference/failover-rules.md), in milliseconds. */
 export interface LivenessLimits {
   /** How long a replica may send nothing after a ping. */
   readonly silenceMs: number;

@@ -1,6 +1,6 @@
 /**
  * What a port answers to an HTTP/1.1 request that it does not serve. The body is for people who use curl or a browser. The clients read the
- * `grove-port` header after a failed connection, to name the mistake; test/clients/conformance/failover-rules.md specifies it.
+ * `grove-port` header after a failed connection, to name the mistake; docs/reference/failover-rules.md specifies it.
  */
 
 /** `client` is used only by a client port that requires TLS, because a plaintext one serves HTTP/1.1. */

@@ -5,7 +5,6 @@ go 1.27.0
 require (
 	google.golang.org/grpc v1.86.0
 	google.golang.org/protobuf v1.36.12
-	grovekeeper.example/grove v0.0.0
 )
 
 require (
@@ -18,5 +17,3 @@ require (
 	golang.org/x/text v0.45.0 // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20261221170044-6871568f69e5 // indirect
 )
-
-replace grovekeeper.example/grove => ../../../../packages/go

@@ -1,6 +1,6 @@
 """Recognizes a wrong port or wrong TLS settings.
 
-test/clients/conformance/failover-rules.md has the rules of all clients.
+docs/reference/failover-rules.md has the rules of all clients.
 """
 
 import asyncio

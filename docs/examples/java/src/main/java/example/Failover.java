@@ -12,40 +12,34 @@ import grove.v1.Recipe.HoldRequest;
 import grove.v1.Recipe.HoldResponse;
 import grove.v1.Recipe.HoldState;
 import grove.v1.RecipeServiceGrpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import java.io.IOException;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Leads an election, writes under it and watches those writes with generated stubs, as docs/guides/grpc.md describes.
  *
- * <p>Usage: Failover HOST:PORT[,HOST:PORT...] PATH. See test/clients/grpc/failover.test.ts for the output.
+ * <p>Usage: Failover PATH
  */
 public final class Failover {
     /** @param validUntil a value of {@link System#nanoTime} */
     private record Grant(HoldResponse response, long validUntil) {}
 
     public static void main(String[] args) throws GroveException, InterruptedException, IOException {
-        Supplier<GroveConnection> connect =
-                () -> new GroveConnection(List.of(args[0].split(",")), InsecureChannelCredentials.create(), new Metadata());
-        String path = args[1];
+        String path = args[0];
         var started = new CountDownLatch(1);
-        start(() -> read(connect.get()));
-        start(() -> watch(connect.get(), path, started));
+        start(() -> read(GroveConnection.fromEnvironment(), path));
+        start(() -> watch(GroveConnection.fromEnvironment(), path, started));
         started.await();
-        GroveConnection holder = connect.get();
+        GroveConnection holder = GroveConnection.fromEnvironment();
         var request = HoldRequest.newBuilder().setPath(path + "-leader").setId(UUID.randomUUID().toString());
         Grant grant = acquire(holder, request);
         start(() -> renew(holder, request, grant.validUntil()));
-        start(() -> write(connect.get(), path, grant.response().getSessionId()));
+        start(() -> write(GroveConnection.fromEnvironment(), path, grant.response().getSessionId()));
         System.in.readAllBytes();
         System.exit(0);
     }
@@ -131,9 +125,9 @@ public final class Failover {
     }
 
     /** Relies on the service config and the channel settings alone. */
-    private static Void read(GroveConnection grove) throws InterruptedException {
+    private static Void read(GroveConnection grove, String path) throws InterruptedException {
         while (true) {
-            CoordinationServiceGrpc.newBlockingStub(grove.channel()).exists(ExistsRequest.newBuilder().setPath("/").build());
+            CoordinationServiceGrpc.newBlockingStub(grove.channel()).exists(ExistsRequest.newBuilder().setPath(path).build());
             System.out.println("read");
             Thread.sleep(100);
         }

@@ -1,13 +1,14 @@
 // Leads an election, writes under it and watches those writes with generated stubs, as
 // docs/guides/grpc.md describes.
 //
-// Usage: failover HOST:PORT[,HOST:PORT...] PROTO_DIRECTORY PATH. See ../../failover.test.ts for the
-// output.
+// Usage: go run . PROTO_DIRECTORY PATH
 package main
 
 import (
 	"context"
 	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"log"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	_ "google.golang.org/grpc/health" // enables the service config's health checks
 	"google.golang.org/grpc/keepalive"
@@ -30,6 +32,23 @@ import (
 
 const deadline = 1500 * time.Millisecond
 
+// loadCredentials reads the files that the GROVE_TLS_* variables name. Without a CA, it selects plaintext.
+func loadCredentials() credentials.TransportCredentials {
+	caFile := os.Getenv("GROVE_TLS_CA")
+	if caFile == "" {
+		return insecure.NewCredentials()
+	}
+	ca, err := os.ReadFile(caFile)
+	check(err)
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(ca) {
+		log.Fatalf("%s contains no certificate", caFile)
+	}
+	certificate, err := tls.LoadX509KeyPair(os.Getenv("GROVE_TLS_CERT"), os.Getenv("GROVE_TLS_KEY"))
+	check(err)
+	return credentials.NewTLS(&tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}})
+}
+
 func openChannel(endpoints []string, serviceConfig string) (*grpc.ClientConn, error) {
 	var state resolver.State
 	for _, endpoint := range endpoints {
@@ -39,7 +58,7 @@ func openChannel(endpoints []string, serviceConfig string) (*grpc.ClientConn, er
 	replicas.InitialState(state)
 	return grpc.NewClient("replicas:///grove",
 		grpc.WithResolvers(replicas),
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithTransportCredentials(loadCredentials()),
 		grpc.WithDefaultServiceConfig(serviceConfig), // the text of the file
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second, PermitWithoutStream: true}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(128<<20)))
@@ -156,16 +175,19 @@ func watch(c *connection, path string, started func()) {
 }
 
 // read relies on the service config and the channel settings alone.
-func read(channel *grpc.ClientConn) {
+func read(channel *grpc.ClientConn, path string) {
 	for ; ; time.Sleep(100 * time.Millisecond) {
-		_, err := grovev1.NewCoordinationServiceClient(channel).Exists(context.Background(), &grovev1.ExistsRequest{Path: "/"})
+		_, err := grovev1.NewCoordinationServiceClient(channel).Exists(context.Background(), &grovev1.ExistsRequest{Path: path})
 		check(err)
 		fmt.Println("read")
 	}
 }
 
 func main() {
-	endpoints, proto, path := strings.Split(os.Args[1], ","), os.Args[2], os.Args[3]
+	if len(os.Args) != 3 || os.Getenv("GROVE_ENDPOINTS") == "" {
+		log.Fatal("usage: GROVE_ENDPOINTS=HOST:PORT[,HOST:PORT...] failover PROTO_DIRECTORY PATH")
+	}
+	endpoints, proto, path := strings.Split(os.Getenv("GROVE_ENDPOINTS"), ","), os.Args[1], os.Args[2]
 	name := "service_config.json"
 	if len(endpoints) == 1 {
 		name = "service_config_one_address.json"
@@ -179,7 +201,7 @@ func main() {
 	}
 
 	started := make(chan struct{})
-	go read(open())
+	go read(open(), path)
 	go watch(&connection{open, open()}, path, sync.OnceFunc(func() { close(started) }))
 	<-started
 	holder := &connection{open, open()}

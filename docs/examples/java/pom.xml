@@ -12,7 +12,7 @@
     <!-- The compiler must not be newer than the protobuf-java that grpc-protobuf depends on. -->
     <protoc.version>3.25.9</protoc.version>
     <!-- The directory that contains grove/v1/*.proto. -->
-    <grove.proto>${project.basedir}/../../../../proto</grove.proto>
+    <grove.proto>${project.basedir}/../../../proto</grove.proto>
   </properties>
 
   <dependencies>

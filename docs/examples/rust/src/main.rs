@@ -6,10 +6,10 @@ mod grove {
 }
 
 use grove::{coordination_service_client::CoordinationServiceClient, recipe_service_client::RecipeServiceClient, *};
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, env, error::Error, fs, time::Duration};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
-use tonic::transport::{Channel, Endpoint};
+use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 use tonic::{Response, Status};
 use uuid::Uuid;
 
@@ -81,9 +81,8 @@ struct Lease {
 impl Lease {
     /// Returns None if nothing is held.
     fn new(sent_at: Instant, valid_ms: i32, next_call_ms: i32) -> Option<Self> {
-        let valid_until = sent_at + Duration::from_millis(valid_ms as u64);
-        (Instant::now() < valid_until)
-            .then_some(Self { valid_until, renew_at: Instant::now() + Duration::from_millis(next_call_ms as u64) })
+        let (now, valid_until) = (Instant::now(), sent_at + Duration::from_millis(valid_ms as u64));
+        (now < valid_until).then_some(Self { valid_until, renew_at: now + Duration::from_millis(next_call_ms as u64) })
     }
 
     /// Renews the lease, and returns as soon as it has ended. Work that runs beside it in `select!` is then cancelled.
@@ -133,9 +132,8 @@ async fn lead(mut grove: Connection, root: &str, lock_session_id: i64) -> Result
     loop {
         let call = Some(CallOptions { request_id: Uuid::new_v4().into(), lock_session_id, ..Default::default() });
         let request = PutRequest { path: format!("{root}/heartbeat"), data: "alive".into(), parents: true, call, ..Default::default() };
-        let write = grove.call(async |channel| coordination(channel).put(request.clone()).await);
         // The cluster may forget a request ID after 30 s.
-        match within(Duration::from_secs(30), write).await {
+        match within(Duration::from_secs(30), grove.call(async |channel| coordination(channel).put(request.clone()).await)).await {
             Ok(response) => println!("write {}", response.zxid),
             Err(error) if trailer(&error, "grove-error") == Some("LOCKEXPIRED") => return Ok(()),
             Err(error) => return Err(error),
@@ -157,9 +155,7 @@ async fn follow_config(mut grove: Connection, root: &str, config: watch::Sender<
                 Ok(None) => break Status::unavailable("the stream has ended"),
                 Err(error) => break error,
             };
-            for prefix in response.clear_prefixes {
-                copy.retain(|path, _| !path.starts_with(&prefix));
-            }
+            response.clear_prefixes.iter().for_each(|prefix| copy.retain(|path, _| !path.starts_with(prefix)));
             for event in response.events {
                 match event.r#type() {
                     EventType::NodeDeleted => copy.remove(&event.path),
@@ -228,13 +224,17 @@ async fn discard_dead_letters(grove: &mut Connection, path: &str) -> Result<()> 
     Ok(())
 }
 
+fn endpoint(address: &str) -> Result<Endpoint, Box<dyn Error>> {
+    let Ok(ca) = env::var("GROVE_TLS_CA") else { return Ok(Endpoint::from_shared(format!("http://{address}"))?) };
+    let identity = Identity::from_pem(fs::read(env::var("GROVE_TLS_CERT")?)?, fs::read(env::var("GROVE_TLS_KEY")?)?);
+    let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(fs::read(ca)?)).identity(identity);
+    Ok(Endpoint::from_shared(format!("https://{address}"))?.tls_config(tls)?)
+}
+
 #[tokio::main(flavor = "current_thread")]
-async fn main() -> Result<(), Box<dyn std::error::Error>> {
-    let [_, addresses, root] = &std::env::args().collect::<Vec<_>>()[..] else {
-        return Err("usage: grove-example HOST:PORT[,HOST:PORT...] ROOT".into());
-    };
-    let endpoints = addresses.split(',').map(|address| Endpoint::from_shared(format!("http://{address}")));
-    let endpoints = endpoints.collect::<Result<Vec<_>, _>>()?;
+async fn main() -> Result<(), Box<dyn Error>> {
+    let root = &env::args().nth(1).ok_or("usage: grove-example ROOT")?;
+    let endpoints = env::var("GROVE_ENDPOINTS").or(Err("set GROVE_ENDPOINTS"))?.split(',').map(endpoint).collect::<Result<Vec<_>, _>>()?;
     let grove = Connection { channel: endpoints[0].connect_lazy(), endpoints, sent_at: Instant::now() };
     let (publisher, config) = watch::channel(Config::new());
     tokio::try_join!(campaign(grove.clone(), root), follow_config(grove.clone(), root, publisher), work(grove, root, config))?;

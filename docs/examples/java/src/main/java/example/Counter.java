@@ -8,9 +8,7 @@ import grove.v1.Coordination.PutRequest;
 import grove.v1.CoordinationServiceGrpc;
 import grove.v1.CoordinationServiceGrpc.CoordinationServiceBlockingStub;
 import io.grpc.Channel;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.Metadata;
-import java.util.List;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /** Increments a counter with compare-and-set, and prints the new value. */
@@ -18,15 +16,15 @@ public final class Counter {
     /** The expected mzxid of a znode that must not exist. */
     private static final long ABSENT = -1;
 
-    public static void main(String[] args) throws InterruptedException {
-        if (args.length != 2) {
-            System.err.println("usage: Counter HOST:PORT[,HOST:PORT...] PATH");
+    public static void main(String[] args) throws InterruptedException, IOException {
+        if (args.length != 1) {
+            System.err.println("usage: Counter PATH");
             System.exit(2);
         }
-        try (var grove = new GroveConnection(List.of(args[0].split(",")), InsecureChannelCredentials.create(), new Metadata())) {
-            System.out.println(increment(grove, args[1]));
+        try (var grove = GroveConnection.fromEnvironment()) {
+            System.out.println(increment(grove, args[0]));
         } catch (GroveException error) {
-            System.err.println("cannot increment " + args[1] + ": " + error.getMessage());
+            System.err.println("cannot increment " + args[0] + ": " + error.getMessage());
             System.exit(1);
         }
     }

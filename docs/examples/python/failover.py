@@ -1,14 +1,16 @@
 """Leads an election, writes under it and watches those writes with generated stubs, as docs/guides/grpc.md describes.
 
-Usage: failover.py HOST:PORT[,HOST:PORT...] PROTO_DIRECTORY PATH. See ../failover.test.ts for the output.
+Usage: failover.py PROTO_DIRECTORY PATH
 """
 
 import os
 import secrets
+import socket
 import sys
 import threading
 import time
 import traceback
+from contextlib import suppress
 from pathlib import Path
 
 import grpc
@@ -19,10 +21,22 @@ from grove.v1.recipe_pb2_grpc import RecipeServiceStub
 DEADLINE = 1.5
 
 
-def open_channel(target, service_config):
-    return grpc.insecure_channel(target, [
-        ("grpc.service_config", service_config),  # the text of the file
-        ("grpc.service_config_disable_resolution", 1),
+def resolve(endpoints):
+    """Returns the IPv4 addresses of the endpoints. A replica that is down may have none."""
+    addresses = set()
+    for endpoint in endpoints:
+        with suppress(socket.gaierror):
+            addresses |= {f"{ip}:{port}" for *_, (ip, port) in socket.getaddrinfo(*endpoint.split(":"), socket.AF_INET)}
+    return addresses
+
+
+def open_channel(proto):
+    addresses = resolve(os.environ["GROVE_ENDPOINTS"].split(","))
+    target = "ipv4:" + ",".join(addresses)
+    config = "service_config.json" if len(addresses) > 1 else "service_config_one_address.json"
+    options = [
+        ("grpc.default_authority", "grove.internal"),  # a name in every replica's certificate
+        ("grpc.service_config", Path(proto, "grove/v1", config).read_text()),
         ("grpc.use_local_subchannel_pool", 1),
         ("grpc.keepalive_time_ms", 10_000),
         ("grpc.keepalive_timeout_ms", 5_000),
@@ -30,14 +44,18 @@ def open_channel(target, service_config):
         ("grpc.http2.max_pings_without_data", 0),
         ("grpc.keepalive_permit_without_calls", 1),
         ("grpc.max_receive_message_length", 128 << 20),
-    ])
+    ]
+    if "GROVE_TLS_CA" not in os.environ:
+        return grpc.insecure_channel(target, options)
+    ca, key, cert = (Path(os.environ[f"GROVE_TLS_{name}"]).read_bytes() for name in ("CA", "KEY", "CERT"))
+    return grpc.secure_channel(target, grpc.ssl_channel_credentials(ca, key, cert), options)
 
 
 class Connection:
     """A channel that is replaced after a failure. Each thread needs its own Connection."""
 
-    def __init__(self, target, service_config):
-        self.open = lambda: open_channel(target, service_config)
+    def __init__(self, proto):
+        self.open = lambda: open_channel(proto)
         self.channel = self.open()
 
     def call(self, attempt):
@@ -116,10 +134,10 @@ def watch(connection, path, started):
             connection.recover(error)
 
 
-def read(channel):
+def read(channel, path):
     """Relies on the service config and the channel settings alone."""
     while True:
-        CoordinationServiceStub(channel).Exists(coordination_pb2.ExistsRequest(path="/"))
+        CoordinationServiceStub(channel).Exists(coordination_pb2.ExistsRequest(path=path))
         report("read")
         time.sleep(0.1)
 
@@ -130,27 +148,24 @@ def exit_on_error(failure):
 
 
 def main():
-    endpoints, proto, path = sys.argv[1:]
-    is_list = "," in endpoints
-    target = f"ipv4:{endpoints}" if is_list else endpoints
-    config = Path(proto, "grove/v1", "service_config.json" if is_list else "service_config_one_address.json").read_text()
+    proto, path = sys.argv[1:]
     threading.excepthook = exit_on_error
 
     def start(task, *args):
         threading.Thread(target=task, args=args, daemon=True).start()
 
     started = threading.Event()
-    start(read, open_channel(target, config))
-    start(watch, Connection(target, config), path, started)
+    start(read, open_channel(proto), path)
+    start(watch, Connection(proto), path, started)
     started.wait()
-    holder = Connection(target, config)
+    holder = Connection(proto)
     request = recipe_pb2.HoldRequest(path=f"{path}-leader", id=secrets.token_hex(16))
     while True:
         response, valid_until = hold(holder, request)
         if response.state == recipe_pb2.HOLD_STATE_HELD:
             break
     start(renew, holder, request, valid_until)
-    start(write, Connection(target, config), path, response.session_id)
+    start(write, Connection(proto), path, response.session_id)
     sys.stdin.read()
     os._exit(0)
 

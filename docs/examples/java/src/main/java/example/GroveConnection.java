@@ -8,11 +8,14 @@ import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -50,6 +54,21 @@ public final class GroveConnection implements AutoCloseable {
         this.headers = headers;
         open = () -> openChannel(target, credentials, serviceConfig);
         channel = open.get();
+    }
+
+    /** Connects to GROVE_ENDPOINTS with the files in GROVE_TLS_CA, GROVE_TLS_CERT and GROVE_TLS_KEY, or in plaintext without a CA. */
+    public static GroveConnection fromEnvironment() throws IOException {
+        ChannelCredentials credentials = System.getenv("GROVE_TLS_CA") == null
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.newBuilder()
+                        .trustManager(new File(variable("GROVE_TLS_CA")))
+                        .keyManager(new File(variable("GROVE_TLS_CERT")), new File(variable("GROVE_TLS_KEY")))
+                        .build();
+        return new GroveConnection(List.of(variable("GROVE_ENDPOINTS").split(",")), credentials, new Metadata());
+    }
+
+    private static String variable(String name) {
+        return Objects.requireNonNull(System.getenv(name), name + " is not set");
     }
 
     static ManagedChannel openChannel(String target, ChannelCredentials credentials, String serviceConfig) {

@@ -1,0 +1,19 @@
+module example.com/failover
+
+go 1.27.0
+
+require (
+	google.golang.org/grpc v1.86.0
+	grovekeeper.example/grove v0.0.0
+)
+
+require (
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20261221170044-6871568f69e5 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
+)
+
+// The stubs come from Grove's Go module. Outside a clone, see "Install" in docs/guides/go.md.
+replace grovekeeper.example/grove => ../../../packages/go
