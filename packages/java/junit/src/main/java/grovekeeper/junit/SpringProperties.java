@@ -38,6 +38,7 @@ final class SpringProperties implements ApplicationListener<ApplicationEnvironme
                 .ifPresent(owner -> {
                     Map<String, Object> properties = new HashMap<>();
                     CLEARED.forEach(name -> properties.put("grove." + name, ""));
+                    properties.put("grove.enabled", true);
                     properties.put("grove.tls.enabled", false);
                     properties.put(
                             "grove.endpoints",

@@ -3,25 +3,31 @@ package grovekeeper.spring;
 import grovekeeper.Cache;
 import grovekeeper.GroveClient;
 import grovekeeper.GroveException;
+import grovekeeper.Node;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.util.Assert;
 
 /**
- * Reads the imported subtrees at startup. It runs after Spring has read all files, so the connection's properties may be
- * in any of them, including those of profiles.
+ * Reads each import once, at startup. It runs after Spring has read all files, so the connection's properties may be in
+ * any of them, including those of profiles.
  */
 final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
     private final Log log;
+    private final ConfigImports imports;
 
-    ConfigLoader(DeferredLogFactory logs) {
+    ConfigLoader(DeferredLogFactory logs, ConfigurableBootstrapContext bootstrap) {
         log = logs.getLog(GroveConfig.class);
+        imports = ConfigImports.of(bootstrap);
     }
 
     @Override
@@ -31,17 +37,34 @@ final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
 
     @Override
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
-        List<ConfigSource> sources = ConfigSource.allOf(environment);
-        if (sources.isEmpty()) {
+        List<ConfigImport> unread = imports.byRoot().values().stream()
+                .filter(imported -> !imported.isLoaded)
+                .toList();
+        // A build must not depend on a cluster's data.
+        if (unread.isEmpty() || Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
             return;
         }
-        try (GroveClient client = GroveProperties.of(environment).toBuilder().connect()) {
+        GroveProperties properties = GroveProperties.of(environment);
+        if (properties.enabled()) {
+            read(unread, properties, environment);
+        }
+        unread.forEach(imported -> imported.isLoaded = true);
+        imports.changes().release();
+    }
+
+    private void read(List<ConfigImport> unread, GroveProperties properties, ConfigurableEnvironment environment) {
+        try (GroveClient client = properties.toBuilder().connect()) {
             client.sync();
-            for (ConfigSource source : sources) {
-                environment.getPropertySources().replace(source.getName(), read(client, source));
+            for (ConfigImport imported : unread) {
+                Map<String, Cache> caches = new HashMap<>();
+                for (String path : imported.paths()) {
+                    caches.put(path, client.cache(path));
+                    caches.get(path).nodes().forEach(node -> warnIfUnparsed(path, node));
+                }
+                imported.current = imported.read(caches, environment);
             }
         } catch (GroveException e) {
-            if (e.code() != GroveException.Code.TIMEOUT || !sources.stream().allMatch(source -> source.isOptional)) {
+            if (e.code() != GroveException.Code.TIMEOUT || unread.stream().anyMatch(imported -> imported.isRequired)) {
                 throw e;
             }
             log.warn("Starting without the optional configuration, until Grove is available: " + e.getMessage());
@@ -51,17 +74,17 @@ final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    private ConfigSource read(GroveClient client, ConfigSource source) throws InterruptedException {
-        try (Cache cache = client.cache(source.root)) {
-            var root = cache.get(source.root);
-            Assert.state(
-                    root.isPresent() || source.isOptional,
-                    "the imported znode %s does not exist; run `grove create -p %1$s`, or import optional:grove:%1$s"
-                            .formatted(source.root));
-            if (root.isPresent() && !root.get().text().isEmpty()) {
-                log.warn("The data of " + source.root + " is ignored; store each property in a znode below it");
+    private void warnIfUnparsed(String root, Node node) {
+        String path = node.path();
+        if (node.text().isEmpty() || (ConfigDocuments.isFile(path) && imports.byRoot().containsKey(path))) {
+            return;
+        }
+        if (path.equals(root)) {
+            if (!ConfigDocuments.isFile(path)) {
+                log.warn("The data of " + path + " is ignored; store each property in a znode below it");
             }
-            return source.with(cache.nodes());
+        } else if (ConfigDocuments.isFile(path) && !ConfigDocuments.isApplicationFile(root, path)) {
+            log.warn(path + " is a single property; to read it as a file, import grove:" + path);
         }
     }
 }

@@ -10,18 +10,20 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.StringUtils;
 
@@ -29,6 +31,8 @@ import org.springframework.util.StringUtils;
 @AutoConfiguration
 @EnableConfigurationProperties(GroveProperties.class)
 public final class GroveAutoConfiguration {
+    private static final String ENABLED = "grove.enabled";
+
     /**
      * Closes the client after all ordinary beans, including those that look it up instead of injecting it. Spring creates
      * a post-processor before them, and destroys beans in the reverse order.
@@ -56,6 +60,7 @@ public final class GroveAutoConfiguration {
 
     @Bean(destroyMethod = "")
     @Lazy
+    @ConditionalOnBooleanProperty(name = ENABLED, matchIfMissing = true)
     @ConditionalOnMissingBean
     GroveClient groveClient(GroveProperties properties, ObjectProvider<ClientObserver> observer, ClientCloser closer)
             throws InterruptedException {
@@ -66,13 +71,13 @@ public final class GroveAutoConfiguration {
     }
 
     @Bean
-    GroveConfig groveConfig(
-            ConfigurableEnvironment environment, GroveProperties properties, ApplicationEventPublisher events) {
-        return new GroveConfig(environment, properties, events);
+    GroveConfig groveConfig(ConfigurableApplicationContext context, GroveProperties properties) {
+        return new GroveConfig(context, properties);
     }
 
     @Bean
     @Primary
+    @ConditionalOnBooleanProperty(name = ENABLED, matchIfMissing = true)
     @ConditionalOnProperty("grove.election")
     Leadership groveLeadership(GroveClient client, GroveProperties properties, ApplicationEventPublisher events) {
         String name = StringUtils.hasText(properties.clientName())
@@ -83,6 +88,7 @@ public final class GroveAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+    @ConditionalOnBooleanProperty(name = ENABLED, matchIfMissing = true)
     static class WithActuator {
         @Bean
         @ConditionalOnEnabledHealthIndicator("grove")
@@ -104,6 +110,7 @@ public final class GroveAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LockRegistry.class)
+    @ConditionalOnBooleanProperty(name = ENABLED, matchIfMissing = true)
     static class WithIntegration {
         @Bean
         @Lazy
@@ -115,6 +122,15 @@ public final class GroveAutoConfiguration {
         @Bean
         IntegrationLeaderEvents groveIntegrationLeaderEvents(ApplicationEventPublisher events) {
             return new IntegrationLeaderEvents(events);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RefreshScope.class)
+    static class WithCloud {
+        @Bean
+        CloudRefresh groveCloudRefresh(ConfigurableApplicationContext context) {
+            return new CloudRefresh(context);
         }
     }
 }

@@ -5,15 +5,15 @@ import grovekeeper.GroveClient;
 import java.util.*;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Keeps the {@code grove:} imports up to date, and publishes a {@link GroveConfigChangedEvent} after each change. It has a
@@ -23,37 +23,40 @@ public final class GroveConfig implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(GroveConfig.class);
     private static final long RETRY_MS = 1_000;
 
-    private final ConfigurableEnvironment environment;
+    private final ConfigurableApplicationContext context;
     private final GroveProperties properties;
-    private final ApplicationEventPublisher events;
-    /** Its monitor also keeps the property sources from changing while a value is bound. */
-    private final List<Runnable> bindings = new ArrayList<>();
+    private final ConfigImports imports;
+    private final LogLevels logLevels;
+    /** Its monitor also keeps the imports from changing while a value is bound. */
+    private final List<ConfigBinding<?>> bindings = new ArrayList<>();
 
     private volatile Thread follower;
 
-    GroveConfig(ConfigurableEnvironment environment, GroveProperties properties, ApplicationEventPublisher events) {
-        this.environment = environment;
+    GroveConfig(ConfigurableApplicationContext context, GroveProperties properties) {
+        this.context = context;
         this.properties = properties;
-        this.events = events;
+        // It is null unless a SpringApplication has created this context. A parent context follows its own imports.
+        imports = (ConfigImports) context.getBeanFactory().getSingleton(ConfigImports.BEAN_NAME);
+        logLevels = new LogLevels(context);
     }
 
     /**
-     * Binds the properties below {@code prefix} to a new object, such as a record, now and after each change. If a change
-     * cannot be bound, the error is logged, and the supplier keeps the previous object. Call it once, in a constructor.
+     * Binds the properties below {@code prefix} to a new object, such as a record, now and after each change. The
+     * converters and validators of {@code @ConfigurationProperties} apply. If a change is invalid, the error is logged, and
+     * the supplier keeps the previous object. Call it once, in the constructor of a singleton.
      */
     public <T> Supplier<T> bind(String prefix, Class<T> type) {
-        var value = new AtomicReference<T>();
-        Runnable binding = () -> value.set(Binder.get(environment).bindOrCreate(prefix, type));
+        var binding = new ConfigBinding<>(context, prefix, type);
         synchronized (bindings) {
-            binding.run();
+            binding.update();
             bindings.add(binding);
         }
-        return value::get;
+        return binding;
     }
 
     @Override
     public void start() {
-        if (!ConfigSource.allOf(environment).isEmpty()) {
+        if (properties.enabled() && imports != null && !imports.byRoot().isEmpty()) {
             follower = new Thread(this::run, "grove-config");
             follower.setDaemon(true);
             follower.start();
@@ -108,42 +111,67 @@ public final class GroveConfig implements SmartLifecycle {
     private void follow(GroveClient client) throws InterruptedException {
         // Otherwise, a lagging replica could replace the values that were read at startup with older ones.
         client.sync();
-        var changes = new Semaphore(1);
+        Semaphore changes = imports.changes();
         Map<String, Cache> caches = new HashMap<>();
-        for (ConfigSource source : ConfigSource.allOf(environment)) {
-            caches.put(source.root, client.cache(source.root, (path, node) -> changes.release()));
-        }
-        while (isFollower()) {
-            changes.acquire();
+        for (; isFollower(); changes.acquire()) {
             changes.drainPermits();
-            Set<String> keys = apply(caches);
+            List<ConfigImport> loaded = imports.byRoot().values().stream()
+                    .filter(imported -> imported.isLoaded)
+                    .toList();
+            for (ConfigImport imported : loaded) {
+                for (String path : imported.paths()) {
+                    if (!caches.containsKey(path)) {
+                        caches.put(path, client.cache(path, (_, _) -> changes.release()));
+                    }
+                }
+            }
+            Set<String> keys = apply(loaded, caches);
             if (!keys.isEmpty()) {
                 LOG.info("The configuration has changed: {}", keys);
-                contain("A listener has failed", () -> events.publishEvent(new GroveConfigChangedEvent(keys)));
+                contain("Cannot apply logging.level", logLevels::update);
+                contain("A listener has failed", () -> context.publishEvent(new GroveConfigChangedEvent(keys)));
             }
         }
     }
 
-    /** Returns the changed keys. */
-    private Set<String> apply(Map<String, Cache> caches) {
-        Set<String> keys = new TreeSet<>();
-        synchronized (bindings) {
-            for (ConfigSource old : ConfigSource.allOf(environment)) {
-                ConfigSource next = old.with(caches.get(old.root).nodes());
-                Stream.concat(Stream.of(old.getPropertyNames()), Stream.of(next.getPropertyNames()))
-                        .filter(key -> !Objects.equals(old.getProperty(key), next.getProperty(key)))
-                        .forEach(keys::add);
-                environment.getPropertySources().replace(old.getName(), next);
-            }
-            if (!keys.isEmpty()) {
-                bindings.forEach(binding -> contain("The change is invalid, so the previous values remain", binding));
+    /** Returns the keys whose effective value has changed. */
+    private Set<String> apply(List<ConfigImport> loaded, Map<String, Cache> caches) {
+        Map<ConfigImport, ConfigImport.Snapshot> changed = new HashMap<>();
+        Map<String, Optional<String>> before = new TreeMap<>();
+        for (ConfigImport imported : loaded) {
+            try {
+                ConfigImport.Snapshot next = imported.read(caches, context.getEnvironment());
+                next.keysChangedSince(imported.current).forEach(key -> before.put(key, effectiveValue(key)));
+                changed.put(imported, next);
+            } catch (IllegalStateException | BindException e) {
+                LOG.error("Keeping the previous values of {}: {}", imported, e.getMessage());
             }
         }
-        return Collections.unmodifiableSet(keys);
+        synchronized (bindings) {
+            changed.forEach((imported, next) -> imported.current = next);
+            ConfigurationPropertyCaching.get(context.getEnvironment()).clear();
+            before.entrySet().removeIf(old -> old.getValue().equals(effectiveValue(old.getKey())));
+            if (!before.isEmpty()) {
+                for (ConfigBinding<?> binding : bindings) {
+                    contain("The change is invalid, so the previous values remain", binding::update);
+                }
+            }
+        }
+        return Collections.unmodifiableSet(before.keySet());
+    }
+
+    /** The canonical name also finds other spellings, such as an environment variable. Placeholders stay unresolved. */
+    private Optional<String> effectiveValue(String key) {
+        return Stream.of(ConfigurationPropertyName.adapt(key, '.').toString(), key)
+                .flatMap(name ->
+                        context.getEnvironment().getPropertySources().stream().map(source -> source.getProperty(name)))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(Object::toString);
     }
 
     /** Runs code of the application, whose failure must not end the updates. */
-    private static void contain(String message, Runnable code) {
+    static void contain(String message, Runnable code) {
         try {
             code.run();
         } catch (Throwable e) {

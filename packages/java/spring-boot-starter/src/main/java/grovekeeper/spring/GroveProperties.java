@@ -22,6 +22,7 @@ import org.springframework.util.StringUtils;
 /**
  * The {@code grove.*} properties. An empty setting of the connection counts as unset, and an unknown name is an error.
  *
+ * @param enabled Whether to use a cluster. If false, imports are empty, and there is no client.
  * @param endpoints Replicas as host:port, or one address for all. Default: the local cluster.
  * @param chroot Znode that the application sees as its root.
  * @param clusterId UUID of the expected cluster.
@@ -39,6 +40,7 @@ import org.springframework.util.StringUtils;
  */
 @ConfigurationProperties(prefix = "grove", ignoreUnknownFields = false)
 public record GroveProperties(
+        @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> endpoints,
         String chroot,
         String clusterId,

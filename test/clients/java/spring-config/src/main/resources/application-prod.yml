@@ -1,0 +1,3 @@
+shop:
+  title: packaged for prod
+  banner: packaged for prod
