@@ -1,6 +1,6 @@
 /**
  * Tests packages/java and the Java guide, except its Curator section. To save time, one Maven build installs the client and the extension,
- * which runs their own tests, and then tests an application that is made of the guide's code blocks.
+ * which runs their own tests, and then tests an application that is made of the guide's code blocks, and one that uses the starter.
  */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,6 +18,8 @@ jest.setTimeout(400_000);
 
 const PACKAGE = join(repositoryRoot, 'packages', 'java');
 const APPLICATION = join(repositoryRoot, 'test', 'clients', 'java', 'guide');
+const SPRING_APPLICATION = join(repositoryRoot, 'test', 'clients', 'java', 'spring-config');
+const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
 const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-version']).status === 0);
 
 const quickstart = (language: string): string => guideBlock('java.md', 'Quickstart', language);
@@ -25,24 +27,26 @@ const spring = (language: string): string => guideBlock('java.md', 'Spring Cloud
 const junit = (language: string): string => guideBlock('java.md', 'Test with JUnit', language);
 
 test("the client and the JUnit extension have Grove's version, in their POMs and in the guide", () => {
-  const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
   const poms = ['client', 'junit'].map((module) => readFileSync(join(PACKAGE, module, 'pom.xml'), 'utf8'));
   const versions = [...poms, quickstart('xml'), junit('xml')].map((xml) => /<version>(.*)</.exec(xml)?.[1]);
   expect(versions).toEqual([version, version, version, version]);
 });
 
-/** Writes a Maven build of packages/java and the application. */
+/** Writes a Maven build of packages/java and the applications. */
 function writeBuild(directory: string): void {
   cpSync(join(repositoryRoot, 'proto'), join(directory, 'proto'), { recursive: true });
-  cpSync(PACKAGE, join(directory, 'packages', 'java'), { recursive: true, filter: (path) => basename(path) !== 'target' });
+  const sources = { recursive: true, filter: (path: string) => basename(path) !== 'target' };
+  cpSync(PACKAGE, join(directory, 'packages', 'java'), sources);
+  cpSync(SPRING_APPLICATION, join(directory, 'spring'), sources);
   cpSync(APPLICATION, join(directory, 'application'), { recursive: true });
   const pom = readFileSync(join(APPLICATION, 'pom.xml'), 'utf8');
   const files = {
     'pom.xml': `<project>
       <modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>build</artifactId><version>1</version>
       <packaging>pom</packaging><properties><maven.install.skip>true</maven.install.skip></properties>
-      <modules><module>packages/java</module><module>application</module></modules>
+      <modules><module>packages/java</module><module>application</module><module>spring</module><module>spring/boot-3</module></modules>
     </project>`,
+    '.mvn/maven.config': `-Dgrove.version=${version}\n`,
     // Spring resolves the machine's name at startup, which must not wait for DNS.
     hosts: `127.0.0.1 localhost ${hostname()}\n`,
     'application/pom.xml': pom.replace("<!-- the guide's dependencies -->", quickstart('xml') + spring('xml') + junit('xml')),
@@ -142,16 +146,18 @@ function writeBuild(directory: string): void {
     }
   });
 
-  test("the artifacts install and pass their own tests, the guide's programs, and programs written for the latest release", async () => {
+  test("the artifacts install and pass their own tests, the guide's programs, the Spring application's tests, and programs written for the latest release", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${failureReport()}`);
     const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
     const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest', 'WorkQueueTest'];
     const ofStarter = ['ClientTest', 'ConfigTest', 'LeadershipTest', 'LockRegistryTest', 'PerClassExtensionTest'];
+    const ofSpringApplication = ['ShopTest', 'SliceTest', 'AotIT', 'Boot3Test'];
     for (const name of [
       ...ofExtension,
       ...ofClient,
       ...ofStarter,
+      ...ofSpringApplication,
       'GuideProgramsTest',
       'ReportTest',
       'ExtensionTest',
