@@ -55,7 +55,7 @@ final class ConfigImport extends ConfigDataResource {
     private final List<String> profiles = new ArrayList<>(List.of(NO_PROFILE));
 
     volatile boolean isRequired;
-    /** Is set when {@link ConfigLoader} has finished. From then on, only {@link GroveConfig} changes the properties. */
+    /** Is set by {@link ConfigLoader}, which Spring Cloud runs again at each refresh. */
     volatile boolean isLoaded;
 
     volatile Snapshot current = new Snapshot(Map.of());

@@ -109,23 +109,21 @@ public final class GroveConfig implements SmartLifecycle {
     }
 
     private void follow(GroveClient client) throws InterruptedException {
-        // Otherwise, a lagging replica could replace the values that were read at startup with older ones.
-        client.sync();
         Semaphore changes = imports.changes();
         Map<String, Cache> caches = new HashMap<>();
         for (; isFollower(); changes.acquire()) {
             changes.drainPermits();
-            List<ConfigImport> loaded = imports.byRoot().values().stream()
-                    .filter(imported -> imported.isLoaded)
-                    .toList();
-            for (ConfigImport imported : loaded) {
+            List<ConfigImport> all = List.copyOf(imports.byRoot().values());
+            for (ConfigImport imported : all) {
                 for (String path : imported.paths()) {
                     if (!caches.containsKey(path)) {
+                        // Otherwise, a lagging replica could replace the values of the startup with older ones.
+                        client.sync();
                         caches.put(path, client.cache(path, (_, _) -> changes.release()));
                     }
                 }
             }
-            Set<String> keys = apply(loaded, caches);
+            Set<String> keys = apply(all, caches);
             if (!keys.isEmpty()) {
                 LOG.info("The configuration has changed: {}", keys);
                 contain("Cannot apply logging.level", logLevels::update);
@@ -135,20 +133,21 @@ public final class GroveConfig implements SmartLifecycle {
     }
 
     /** Returns the keys whose effective value has changed. */
-    private Set<String> apply(List<ConfigImport> loaded, Map<String, Cache> caches) {
+    private Set<String> apply(List<ConfigImport> all, Map<String, Cache> caches) {
         Map<ConfigImport, ConfigImport.Snapshot> changed = new HashMap<>();
         Map<String, Optional<String>> before = new TreeMap<>();
-        for (ConfigImport imported : loaded) {
+        for (ConfigImport imported : all) {
             try {
                 ConfigImport.Snapshot next = imported.read(caches, context.getEnvironment());
                 next.keysChangedSince(imported.current).forEach(key -> before.put(key, effectiveValue(key)));
                 changed.put(imported, next);
-            } catch (IllegalStateException | BindException e) {
+            } catch (IllegalStateException | IllegalArgumentException | BindException e) {
                 LOG.error("Keeping the previous values of {}: {}", imported, e.getMessage());
             }
         }
         synchronized (bindings) {
             changed.forEach((imported, next) -> imported.current = next);
+            // Concurrent binders can leave the caching of property names enabled.
             ConfigurationPropertyCaching.get(context.getEnvironment()).clear();
             before.entrySet().removeIf(old -> old.getValue().equals(effectiveValue(old.getKey())));
             if (!before.isEmpty()) {

@@ -49,7 +49,7 @@ record RunningShop(ConfigurableApplicationContext context, BlockingQueue<Set<Str
     }
 
     Shop.Settings settings() {
-        return context.getBean(Shop.Checkout.class).settings.get();
+        return context.getBean(Checkout.class).settings.get();
     }
 
     @Override

@@ -244,7 +244,7 @@ class ShopTest {
             try (var shop = RunningShop.start(replica.endpoints(), "optional:grove:/outage")) {
                 replica.close();
                 assertThat(shop.context().getBean(ContextRefresher.class).refresh()).doesNotContain("shop.banner");
-                assertThat(shop.context().getBean(Shop.Banner.class).text()).isEqualTo("Sale");
+                assertThat(shop.context().getBean(Banner.class).text()).isEqualTo("Sale");
             }
         }
     }
@@ -253,7 +253,7 @@ class ShopTest {
     void aChangeRefreshesSpringCloudsBeansBeforeAndAfterAManualRefresh() throws Exception {
         put("/cloud/shop/banner", "first");
         try (var shop = start("grove:/cloud")) {
-            var banner = shop.context().getBean(Shop.Banner.class);
+            var banner = shop.context().getBean(Banner.class);
             List<Set<String>> reported = new CopyOnWriteArrayList<>();
             shop.context().addApplicationListener(new ApplicationListener<EnvironmentChangeEvent>() {
                 @Override
@@ -267,7 +267,7 @@ class ShopTest {
                 put("/cloud/shop/banner", text);
                 shop.nextChange();
                 assertThat(banner.text()).isEqualTo(text);
-                assertThat(shop.context().getBean(Shop.Storefront.class).banner).isEqualTo(text);
+                assertThat(shop.context().getBean(Storefront.class).banner).isEqualTo(text);
                 assertThat(reported).containsExactly(Set.of("shop.banner"));
                 shop.context().getBean(ContextRefresher.class).refresh();
             }
