@@ -97,8 +97,9 @@ final class ConfigDocuments {
         for (String key : document.keySet()) {
             Assert.state(
                     !TOO_LATE.matcher(uniform(key)).matches(),
-                    () -> "%s sets %s, but Grove is read after all profiles and imports; set it in the application instead"
-                            .formatted(path, key));
+                    () ->
+                            "%s sets %s, but Grove is read after all profiles and imports; set it in the application instead"
+                                    .formatted(path, key));
         }
         if (isActive(new Binder(new MapConfigurationPropertySource(document)))) {
             // As between property sources, a key replaces its other spellings, and a list replaces the whole list.

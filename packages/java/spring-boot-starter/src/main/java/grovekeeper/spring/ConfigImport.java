@@ -25,7 +25,8 @@ final class ConfigImport extends ConfigDataResource {
             Set<String> keys = new HashSet<>();
             byProfile.forEach((profile, properties) -> Stream.of(properties, old.of(profile))
                     .flatMap(either -> either.keySet().stream())
-                    .filter(key -> !Objects.equals(properties.get(key), old.of(profile).get(key)))
+                    .filter(key ->
+                            !Objects.equals(properties.get(key), old.of(profile).get(key)))
                     .forEach(keys::add));
             return keys;
         }

@@ -19,8 +19,8 @@ record ConfigImports(Map<String, ConfigImport> byRoot, Semaphore changes) {
         if (!bootstrap.isRegistered(ConfigImports.class)) {
             var imports = new ConfigImports(new ConcurrentHashMap<>(), new Semaphore(0));
             bootstrap.register(ConfigImports.class, InstanceSupplier.of(imports));
-            bootstrap.addCloseListener(event ->
-                    event.getApplicationContext().getBeanFactory().registerSingleton(BEAN_NAME, imports));
+            bootstrap.addCloseListener(
+                    event -> event.getApplicationContext().getBeanFactory().registerSingleton(BEAN_NAME, imports));
         }
         return bootstrap.get(ConfigImports.class);
     }

@@ -76,7 +76,8 @@ final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
 
     private void warnIfUnparsed(String root, Node node) {
         String path = node.path();
-        if (node.text().isEmpty() || (ConfigDocuments.isFile(path) && imports.byRoot().containsKey(path))) {
+        if (node.text().isEmpty()
+                || (ConfigDocuments.isFile(path) && imports.byRoot().containsKey(path))) {
             return;
         }
         if (path.equals(root)) {
