@@ -10,8 +10,11 @@ import org.springframework.boot.test.json.JacksonTester;
 
 @JsonTest(properties = "grove.enabled=false")
 class SliceTest {
+    @Autowired
+    JacksonTester<Shop.Price> json;
+
     @Test
-    void runsWithoutACluster(@Autowired JacksonTester<Shop.Price> json, @Value("${shop.title}") String title) throws Exception {
+    void runsWithoutACluster(@Value("${shop.title}") String title) throws Exception {
         assertThat(json.write(new Shop.Price(499))).isEqualToJson("{\"cents\": 499}");
         assertThat(title).isEqualTo("packaged");
     }
