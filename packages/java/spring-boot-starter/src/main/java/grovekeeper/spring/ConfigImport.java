@@ -97,7 +97,7 @@ final class ConfigImport extends ConfigDataResource {
         List<Node> shared = caches.get(root).nodes();
         Assert.state(
                 !shared.isEmpty() || !isRequired,
-                "the imported znode %s does not exist; run `grove create -p %1$s`, or import optional:grove:%1$s"
+                "the imported znode %s does not exist; run `grove import DIRECTORY %1$s`, or import optional:grove:%1$s"
                         .formatted(root));
         Map<String, Map<String, Object>> byProfile = new HashMap<>();
         for (String profile : profiles) {

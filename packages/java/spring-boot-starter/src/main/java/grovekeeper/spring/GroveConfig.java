@@ -111,7 +111,9 @@ public final class GroveConfig implements SmartLifecycle {
     private void follow(GroveClient client) throws InterruptedException {
         Semaphore changes = imports.changes();
         Map<String, Cache> caches = new HashMap<>();
-        for (; isFollower(); changes.acquire()) {
+        changes.release();
+        while (isFollower()) {
+            changes.acquire();
             changes.drainPermits();
             List<ConfigImport> all = List.copyOf(imports.byRoot().values());
             for (ConfigImport imported : all) {

@@ -91,7 +91,7 @@ class ConfigTest {
 
     @Test
     void requiresTheZnodeUnlessOptional() throws Exception {
-        assertThatThrownBy(() -> importing("grove:/later")).hasMessageContaining("run `grove create -p /later`");
+        assertThatThrownBy(() -> importing("grove:/later")).hasMessageContaining("run `grove import DIRECTORY /later`");
         assertThatThrownBy(() -> importing("grove://host:7411")).hasMessageContaining("grove.endpoints");
         try (var context = importing("optional:grove:/later")) {
             var events = eventsOf(context, GroveConfigChangedEvent.class);
