@@ -106,15 +106,15 @@ def work(holder, grove)
 end
 
 def repeat = Thread.new(Connection.new, Connection.new) { |holder, grove| loop { yield holder, grove } }
-
-$stdout.sync = true
-Thread.abort_on_exception = true
+$stdout.sync = Thread.abort_on_exception = true
 repeat { |holder, grove| work(holder, grove) }
 repeat do |_, grove| # An occasional read can rely on the service config and the channel settings alone.
   puts "read #{grove.stub(:exists).exists(V1::ExistsRequest.new(path: PATH)).zxid}"
   sleep 0.1
 end
-Connection.new.watch(V1::WatchRequest.new(path: PATH, bookmark_interval_ms: 500)) do |response|
-  response.events.each { puts "event #{_1.zxid}" }
-  @leader ||= repeat { |holder, grove| lead(holder, grove) } # starts after the watch, which thus sees every write
-end
+Thread.new do # The main thread must rescue nothing, because it receives the other threads' errors.
+  Connection.new.watch(V1::WatchRequest.new(path: PATH, bookmark_interval_ms: 500)) do |response|
+    response.events.each { puts "event #{_1.zxid}" }
+    @leader ||= repeat { |holder, grove| lead(holder, grove) } # starts after the watch, which thus sees every write
+  end
+end.join

@@ -10,7 +10,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 import { buildRubyExample, hasRuby, RUBY_EXAMPLE, RunningProgram, type Launcher } from './failover-programs';
-import { addTeam, secureOptions, TEAM_PATH, type Team } from './secure-cluster';
+import { addTeam, administer, secureOptions, TEAM_PATH, type Team } from './secure-cluster';
 
 const WAIT_MS = 30_000;
 
@@ -96,6 +96,15 @@ test('the example has at most 120 lines', () => {
       program.kill();
       silent.close();
     }
+  }, 60_000);
+
+  test('exits if only its queue worker fails', async () => {
+    const path = `${TEAM_PATH}/broken`;
+    await grove.client.create(path, '');
+    const program = start(path);
+    await reports(program, 'write');
+    await administer(cluster, join(directory, 'tls'), 'access', 'deny', `${path}-jobs`, 'x509:CN=team');
+    await expect(reports(program, 'nothing')).rejects.toThrow(/has exited: .*NOAUTH/s);
   }, 60_000);
 
   test("exits with Grove's error if its certificate has no access to the path", async () => {

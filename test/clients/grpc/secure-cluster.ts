@@ -36,11 +36,14 @@ export async function secureOptions(name: string, directory: string): Promise<Gr
   return { name, env: { ...(settings as Record<string, string>), GROVE_INSECURE: 'false' } };
 }
 
-export async function addTeam(cluster: GroveCluster, directory: string): Promise<Team> {
+export function administer(cluster: GroveCluster, directory: string, ...args: readonly string[]): Promise<void> {
   const admin = filesOf(directory, 'admin');
-  const asAdmin = ['--tls-ca', admin.caFile, '--tls-cert', admin.certFile, '--tls-key', admin.keyFile];
-  await mustRun(cluster.endpoints(), ...asAdmin, 'access', 'init');
-  await mustRun(cluster.endpoints(), ...asAdmin, 'access', 'team', 'add', '--dir', directory, TEAM);
+  return mustRun(cluster.endpoints(), '--tls-ca', admin.caFile, '--tls-cert', admin.certFile, '--tls-key', admin.keyFile, ...args);
+}
+
+export async function addTeam(cluster: GroveCluster, directory: string): Promise<Team> {
+  await administer(cluster, directory, 'access', 'init');
+  await administer(cluster, directory, 'access', 'team', 'add', '--dir', directory, TEAM);
   const tls = filesOf(directory, TEAM);
   const files = { GROVE_TLS_CA: tls.caFile, GROVE_TLS_CERT: tls.certFile, GROVE_TLS_KEY: tls.keyFile };
   return { tls, environment: (endpoints) => ({ ...process.env, ...files, GROVE_ENDPOINTS: endpoints.join(',') }) };

@@ -59,11 +59,25 @@ final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
                 Map<String, Cache> caches = new HashMap<>();
                 for (String path : imported.paths()) {
                     caches.put(path, client.cache(path));
-                    caches.get(path).nodes().forEach(node -> warnIfUnparsed(path, node));
+                    for (Node node : caches.get(path).nodes()) {
+                        warnIfUnparsed(path, node);
+                        requireReadableChildren(client, caches.get(path), node);
+                    }
                 }
                 imported.current = imported.read(caches, environment);
             }
         } catch (GroveException e) {
+            if (e.code() == GroveException.Code.NOAUTH) {
+                throw new IllegalStateException(
+                        ("cannot read %s. The imports need READ on all znodes of %s, even if a profile has none;"
+                                        + " ask for that permission, or import a path below one that you may read")
+                                .formatted(
+                                        e.path(),
+                                        unread.stream()
+                                                .flatMap(imported -> imported.paths().stream())
+                                                .toList()),
+                        e);
+            }
             if (e.code() != GroveException.Code.TIMEOUT || unread.stream().anyMatch(imported -> imported.isRequired)) {
                 throw e;
             }
@@ -71,6 +85,20 @@ final class ConfigLoader implements EnvironmentPostProcessor, Ordered {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while reading the configuration from Grove", e);
+        }
+    }
+
+    /** A cache omits unreadable znodes, so the jar's values would silently take their place. */
+    private static void requireReadableChildren(GroveClient client, Cache cache, Node node)
+            throws InterruptedException {
+        if (node.stat().numChildren() > cache.children(node.path()).size()) {
+            try {
+                for (String name : client.children(node.path())) {
+                    client.get(node.path() + "/" + name);
+                }
+            } catch (GroveException.NoNode _) {
+                // A concurrent deletion explains the difference.
+            }
         }
     }
 

@@ -154,7 +154,7 @@ public final class GroveConfig implements SmartLifecycle {
             before.entrySet().removeIf(old -> old.getValue().equals(effectiveValue(old.getKey())));
             if (!before.isEmpty()) {
                 for (ConfigBinding<?> binding : bindings) {
-                    contain("The change is invalid, so the previous values remain", binding::update);
+                    contain("The properties are invalid, so a bound object keeps its values", binding::update);
                 }
             }
         }

@@ -4,6 +4,7 @@ import static grovekeeper.spring.Applications.*;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.*;
 
+import grovekeeper.Acl;
 import grovekeeper.GroveClient;
 import grovekeeper.Op;
 import grovekeeper.junit.GroveExtension;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.*;
@@ -86,6 +88,17 @@ class ConfigTest {
             client.delete("/live/range/max");
             assertThat(events.take().keys()).containsExactly("range.max");
             assertThat(range.get()).isEqualTo(new Range(3, 0));
+        }
+    }
+
+    @Test
+    void failsIfAZnodeOrAProfileIsUnreadable() throws Exception {
+        put(client, "/sibling/title", "Sales");
+        for (String path : List.of("/secret/db/password", "/sibling,default")) {
+            put(client, path, "hidden");
+            client.setAcl(path, List.of(new Acl("ip:192.0.2.1", Acl.ALL)), -1);
+            assertThatThrownBy(() -> importing("grove:/" + path.split("[/,]")[1]))
+                    .hasMessageContainingAll("cannot read " + path, "need READ");
         }
     }
 

@@ -200,7 +200,7 @@ class ShopTest {
             put("/bind/shop/workers", "-5");
             shop.nextChange();
             assertThat(shop.settings()).isEqualTo(valid);
-            assertThat(output).contains("The change is invalid", "rejected value [-5]");
+            assertThat(output).contains("properties are invalid", "rejected value [-5]");
             assertThatThrownBy(() -> start("grove:/bind")).hasStackTraceContaining("rejected value [-5]");
 
             put("/bind/shop/workers", "3");
