@@ -66,6 +66,8 @@ export async function openSession(
   const requests = [...writes.map((write, n) => ({ sequence: n + 1, ...write })), ...reads].map((each, n) => ({ id: n + 1, ...each }));
   const execute = (more: object[]): Promise<void> => awaitAnswers(session.send({ requests: more }), more.length);
   if (requests.length > 0) await execute(requests);
+  // A replica resolves a session's identities at their first use, or else at its next periodic check, which could follow the measurement.
+  if (writes.length > 0 || options.token !== undefined) await execute([{ id: requests.length + 1, whoAmI: {} }]);
   return execute;
 }
 
