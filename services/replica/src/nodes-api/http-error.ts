@@ -16,7 +16,7 @@ const statuses: ReadonlyMap<string, number> = new Map<ErrorName, number>([
 
 /** The cause and the remedy of the errors that arrive with only a name and a path. */
 const meanings: ReadonlyMap<string, string> = new Map<ErrorName, string>([
-  ['NOAUTH', 'permission denied; authenticate as a user who has access, or ask an administrator for it'],
+  ['NOAUTH', 'permission denied; authenticate as a user who has access, or ask an administrator to check `grove acl get`'],
   ['NOTEMPTY', 'the znode has children; add ?recursive to delete them too'],
   ['NOCHILDRENFOREPHEMERALS', 'the parent is ephemeral and cannot have children; choose another parent'],
   ['QUOTAEXCEEDED', 'a quota on this subtree is exhausted; delete data, or raise the quota that `grove quota list` shows'],
