@@ -8,7 +8,8 @@ export type { ItemOrder, ItemRef } from './queues/item-order';
 export { Tree } from './tree';
 export type { ImportView } from './imports/import-view';
 export type { HistoryView } from './state/change-history';
-export { WatchTable, requestedValuesOf, textBytes } from './watch-table';
+export { WatchTable, requestedValuesOf } from './watch-table';
+export { textBytes } from './memory/text-bytes';
 export {
   CREATED_PARENTS_MAX,
   LIST_BYTES_MAX,

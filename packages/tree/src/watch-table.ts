@@ -1,4 +1,5 @@
 import { parentOf } from '@grove/wire';
+import { textBytes } from './memory/text-bytes';
 import { EventType, RequestedValues, type ChangeRecord, type EventTypeNumber, type WatchKind, type WatchOptions } from './types';
 
 type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void;
@@ -31,12 +32,6 @@ const ALL_TYPES = 15;
  */
 const PATH_BYTES = 260;
 const WATCHER_ON_PATH_BYTES = 90;
-const NON_ASCII = /[\u0080-\uffff]/;
-
-/** Returns the number of heap bytes that V8 uses for the characters of a flat (non-rope) string. */
-export function textBytes(text: string): number {
-  return NON_ASCII.test(text) ? 2 * text.length : text.length;
-}
 
 /** The watchers of one path. The path string is stored once here and shared by all of its watchers. */
 class PathWatchers<W> extends Map<W, number> {

@@ -13,7 +13,8 @@ test.each([1, 2, 3, 4, 5, 6])('P8 P12 each item has one holder at a time and is 
   const { clock } = cluster;
   const holders = new Map<string, { token: number; untilMs: number }>();
   const completed: string[] = [];
-  const deadCount = (): number => Math.max(...cluster.replicas.map(({ engine }) => engine?.diagnosis.stat(`${path}/dead`)?.numChildren ?? 0));
+  const deadCount = (): number =>
+    Math.max(...cluster.replicas.map(({ engine }) => engine?.diagnosis.stat(`${path}/dead`)?.numChildren ?? 0));
   const isDone = (): boolean => completed.length >= ITEMS || (completed.length > ITEMS / 2 && completed.length + deadCount() >= ITEMS);
   const sleep = (ms: number) => awaiting<undefined>((resume) => void clock.after(ms, () => resume(undefined)));
 

@@ -1,4 +1,4 @@
-import { textBytes } from '../watch-table';
+import { textBytes } from '../memory/text-bytes';
 
 /**
  * The result of authenticating with a password, token or Kerberos ticket. A login is encoded as a single string, so that all of its identities expire
