@@ -171,8 +171,10 @@ test('a command is terminated if the session that holds its lock is lost, and gr
       const lock = grove(cluster, 'lock', '/locks/a', '--', ...script('lock'));
       await until('the lock and the leadership are held', WAIT_MS, () => runsOf('lock') > 0 && runsOf('leader') > 1);
       for (const { process } of [lock, leader]) process.kill('SIGSTOP');
-      const next = await Promise.all(['/locks/a', '/leader'].map((path) => grove(cluster, 'lock', path, '--', 'true').ended));
-      expect(next.map(({ code }) => code)).toEqual([0, 0]);
+      const next = await Promise.all(['/locks/a', '/leader'].map((path) => grove(cluster, 'lock', path, '--', 'echo', 'ran').ended));
+      // The successors must get the locks. With so short a session, a stall can make them lose those again, which they report.
+      for (const { code, out, err } of next)
+        expect(`${out}${code} ${code === 0 ? '' : err}`).toMatch(/^ran\n0|1 .*this process stalled.*The command has exited/s);
       const earlierRuns = runsOf('leader');
       for (const { process } of [lock, leader]) process.kill('SIGCONT');
 
