@@ -97,7 +97,7 @@ class ConfigTest {
         for (String path : List.of("/secret/db/password", "/sibling,default")) {
             put(client, path, "hidden");
             client.setAcl(path, List.of(new Acl("ip:192.0.2.1", Acl.ALL)), -1);
-            assertThatThrownBy(() -> importing("grove:/" + path.split("[/,]")[1]))
+            assertThatThrownBy(() -> importing("grove:/" + path.split("[/,]", -1)[1]))
                     .hasMessageContainingAll("cannot read " + path, "need READ");
         }
     }
