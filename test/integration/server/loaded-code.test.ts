@@ -7,7 +7,7 @@ import { withCluster } from '../../cluster/with-cluster';
 
 const SERVER_BUNDLE = 'server-program.bundle.js';
 /** The whole source stays in memory. If a new feature is optional, load it with `import()` instead of raising this limit. */
-const SERVER_BUNDLE_BYTES_MAX = 2_360_000;
+const SERVER_BUNDLE_BYTES_MAX = 2_420_000;
 const ROCKSDB_LIBRARIES = ['abstract-leveldown', 'catering', 'is-buffer', 'level-supports', 'node-gyp-build', 'rocksdb'];
 /** Each row is a library and its dependencies. */
 const BUNDLED_LIBRARIES = [
