@@ -1,6 +1,6 @@
 /**
- * Lint rules: strict types, no unhandled promises, and no I/O, clock or randomness in the packages that the simulator runs ("pure"
- * packages). Prettier handles formatting.
+ * Lint rules: strict types, and no I/O, clock or randomness in the packages that the simulator runs ("pure" packages). Oxlint runs the
+ * rules that need type information (oxlint.json), and Prettier handles formatting.
  */
 import { createRequire } from 'node:module';
 import js from '@eslint/js';
@@ -24,7 +24,7 @@ export default tseslint.config(
   js.configs.recommended,
   {
     files: ['**/*.ts', '**/*.tsx'],
-    extends: [tseslint.configs.strictTypeChecked],
+    extends: [tseslint.configs.strict],
     languageOptions: { parserOptions: { project: [tsconfig], tsconfigRootDir: `${import.meta.dirname}/..` } },
     rules: {
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
@@ -32,26 +32,16 @@ export default tseslint.config(
       'no-duplicate-imports': 'error',
       '@typescript-eslint/no-non-null-assertion': 'error',
       '@typescript-eslint/no-explicit-any': 'error',
-      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+      // Oxlint lacks these two rules.
+      '@typescript-eslint/no-unsafe-in': 'error',
+      '@typescript-eslint/no-unused-destructure-type-properties': 'error',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       // The rule forbids `Promise.withResolvers<void>()`.
       '@typescript-eslint/no-invalid-void-type': 'off',
-      // Messages often interpolate numbers.
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true, allowNullish: true }],
-      // Allows short callbacks such as `() => counter.inc()`.
-      '@typescript-eslint/no-confusing-void-expression': 'off',
-      // Input from files and peers is validated at run time, even if its type says that the check is redundant.
-      '@typescript-eslint/no-unnecessary-condition': 'off',
-      // TypeScript narrows a variable to `never` if only a callback assigns it.
-      '@typescript-eslint/no-unsafe-never': 'off',
       // Signatures state their types, even if these can be inferred.
       '@typescript-eslint/no-unnecessary-type-annotations': 'off',
       // Empty functions are used as no-op implementations of interfaces.
       '@typescript-eslint/no-empty-function': 'off',
-      // The methods of injected interfaces are closures that do not use `this`, so they can safely be passed around unbound.
-      '@typescript-eslint/unbound-method': 'off',
-      // `TimerHandle | null` documents intent, although TimerHandle is `unknown`.
-      '@typescript-eslint/no-redundant-type-constituents': 'off',
       // Path validation uses regular expressions that match control characters.
       'no-control-regex': 'off',
       // Loops over bytes and typed arrays need their index.
@@ -120,8 +110,6 @@ export default tseslint.config(
   {
     files: ['**/*.test.ts', 'test/**/*.ts'],
     rules: {
-      // Test doubles are async to match the interfaces that they replace.
-      '@typescript-eslint/require-await': 'off',
       'no-restricted-properties': [
         'error',
         ...['test', 'it', 'describe'].map((object) => ({ object, property: 'only', message: 'It skips the other tests.' })),

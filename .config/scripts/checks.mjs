@@ -20,6 +20,10 @@ import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './
 
 const compiler = tool('typescript-native', 'bin/tsc');
 const eslint = node(tool('eslint', 'bin/eslint.js'), '--config=.config/eslint.config.mjs', '--max-warnings=0', '--no-warn-ignored');
+const oxlint = node(
+  ...[tool('oxlint', 'bin/oxlint'), '--config=.config/oxlint.json', '--type-aware', '--no-error-on-unmatched-pattern'],
+  ...['*.{js,cjs,mjs}', 'packages/wire/src/generated'].map((pattern) => `--ignore-pattern=${pattern}`),
+);
 const prettier = node(tool('prettier', 'bin/prettier.cjs'), '--config=.config/prettier.json', '--ignore-path=.config/prettierignore');
 const language = (/** @type {string[]} */ ...args) => node('.config/scripts/languages/main.mjs', ...args);
 /** @type {(name: string) => Pick<Check, 'command' | 'fix'>} */
@@ -36,6 +40,7 @@ const lintCheck = { name: 'lint (eslint)', inputs: /[.](tsx?|[cm]?js)$/, command
  */
 const checks = [
   lintCheck,
+  { name: 'lint with types (oxlint)', inputs: /[.]tsx?$/, command: oxlint, paths: ['.'] },
   { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', inputs: /[.]go$|^(packages\/go|proto)\//, ...fixable('go') },
   {
     name: 'format (prettier)',
@@ -101,6 +106,7 @@ const checks = [
 export const fixes = [
   ...checks.flatMap(({ fix }) => (fix === undefined ? [] : [fix])),
   node('.config/scripts/manifests/main.mjs'),
+  [...oxlint, '--fix', '.'],
   [...eslint, '--fix', '.'],
   [...prettier, '--write', '--log-level=warn', '.'],
 ];

@@ -69,7 +69,7 @@ describe.each(Object.keys(wire.methods) as wire.MethodName[])('between the clien
   test(`${method}Response arrives`, () => {
     expectToSurvive(`${method}Response`, (bytes) => {
       const sent = serve(new Uint8Array(0), (_request, reply) => reply.send(wire.decodeMessage(`${method}Response`, bytes)));
-      return wire.encodeMessage(`${method}Response`, responseDeserialize(Buffer.from(sent)) as never);
+      return wire.encodeMessage(`${method}Response`, responseDeserialize(Buffer.from(sent)));
     });
   });
 });

@@ -182,5 +182,5 @@ export const tokenOf = (response: HoldResponse): number => (response.state === '
 
 /** Returns a message as the server receives it. */
 export function decoded<Name extends keyof Messages>(name: Name, fields: Encodable<Messages[Name]>): Messages[Name] {
-  return decodeMessage(name, encodeMessage(name, fields)) as Messages[Name];
+  return decodeMessage<Name>(name, encodeMessage(name, fields)) as Messages[Name];
 }

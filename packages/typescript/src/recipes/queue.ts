@@ -55,7 +55,7 @@ export class TakenItem {
    * Parses the data as JSON. The value is not checked against `T`.
    * @throws {@link DataFormatError} if the data is not valid JSON.
    */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- The caller asserts the type.
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- The caller asserts the type.
   json<T = unknown>(): T {
     return decodeJson(this.hold.path, this.data) as T;
   }

@@ -13,7 +13,7 @@ export interface DataAccessors {
    * Parses the data as JSON. The value is not checked against `T`.
    * @throws {@link DataFormatError} if the data is not valid JSON, or if the result does not include the data.
    */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- The caller asserts the type.
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- The caller asserts the type.
   json<T = unknown>(): T;
 }
 
@@ -22,12 +22,12 @@ export interface EventAccessors {
   /** `data` as UTF-8 text. */
   readonly text: string | undefined;
   /** Parses `data` as JSON. */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- The caller asserts the type.
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- The caller asserts the type.
   json<T = unknown>(): T | undefined;
   /** `previousData` as UTF-8 text. Present only if `previousData` is. */
   readonly previousText?: string;
   /** Parses `previousData` as JSON. Present only if `previousData` is. */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- The caller asserts the type.
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- The caller asserts the type.
   previousJson?<T = unknown>(): T;
 }
 
