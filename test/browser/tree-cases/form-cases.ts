@@ -132,14 +132,15 @@ export function formCases(fixture: TreeFixture): void {
     'a dialog stays open during its write, and keeps the focus if its control is disabled or removed',
     async () => {
       const { page, client } = fixture;
+      const release = await holdCalls(page, 'Create');
       await start('/focused', 'New child');
       await client.create('/focused/taken', '');
       const name = dialog().getByLabel('Name');
       await name.fill('taken');
-      const release = await holdCalls(page, 'Create');
       await page.keyboard.press('Enter');
       await hasFocus(dialog());
       await page.keyboard.press('Escape');
+      expect([await button(dialog(), 'Creating …').count(), await page.getByRole('dialog').count()]).toEqual([1, 1]);
       release();
       await dialog().getByText('A znode with this name already exists.').waitFor();
       await hasFocus(name);
