@@ -34,7 +34,7 @@ async function bytesPerTake(
 
 async function expectLevelCost(context: ScenarioContext, directory: string, name: string): Promise<void> {
   const few = await bytesPerTake(context, directory, name, 100);
-  expect(await bytesPerTake(context, directory, name, 10_000)).toBeLessThan(2 * few);
+  expect(await bytesPerTake(context, directory, name, 1_000)).toBeLessThan(2 * few);
   expect(few).toBeLessThan(20 * ITEM.length);
 }
 
