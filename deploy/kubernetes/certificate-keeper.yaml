@@ -9,6 +9,15 @@ metadata:
     app.kubernetes.io/part-of: grove
 automountServiceAccountToken: false
 ---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: grove-authorities
+  labels:
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/part-of: grove
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -24,6 +33,7 @@ rules:
       - secrets
     resourceNames:
       - grove-authorities
+      - grove-authorities-copy
       - grove-client-tls
       - grove-peer-tls
     verbs:
@@ -97,8 +107,8 @@ spec:
             - tls
             - keep-secrets
           args:
-            - '{"authoritySecret":"grove-authorities","days":90,"names":["grove","localhost","grove.internal","grove.$(NAMESPACE)","*.grove-peers.$(NAMESPACE)","grove.$(NAMESPACE).svc","*.grove-peers.$(NAMESPACE).svc","grove.$(NAMESPACE).svc.cluster.local","*.grove-peers.$(NAMESPACE).svc.cluster.local","grove-0.grove-peers","grove-1.grove-peers","grove-2.grove-peers","grove-3.grove-peers","grove-4.grove-peers","grove-5.grove-peers","grove-6.grove-peers","grove-7.grove-peers","grove-8.grove-peers","127.0.0.1","::1"],"secret":"grove-client-tls","side":"client"}'
-            - '{"authoritySecret":"grove-authorities","days":90,"names":["grove-0.grove-peers","grove-1.grove-peers","grove-2.grove-peers","grove-3.grove-peers","grove-4.grove-peers","grove-5.grove-peers","grove-6.grove-peers","grove-7.grove-peers","grove-8.grove-peers"],"secret":"grove-peer-tls","side":"peer"}'
+            - '{"authoritySecrets":["grove-authorities","grove-authorities-copy"],"days":90,"names":["grove","localhost","grove.internal","grove.$(NAMESPACE)","*.grove-peers.$(NAMESPACE)","grove.$(NAMESPACE).svc","*.grove-peers.$(NAMESPACE).svc","grove.$(NAMESPACE).svc.cluster.local","*.grove-peers.$(NAMESPACE).svc.cluster.local","grove-0.grove-peers","grove-1.grove-peers","grove-2.grove-peers","grove-3.grove-peers","grove-4.grove-peers","grove-5.grove-peers","grove-6.grove-peers","grove-7.grove-peers","grove-8.grove-peers","127.0.0.1","::1"],"secret":"grove-client-tls","side":"client"}'
+            - '{"authoritySecrets":["grove-authorities","grove-authorities-copy"],"days":90,"names":["grove-0.grove-peers","grove-1.grove-peers","grove-2.grove-peers","grove-3.grove-peers","grove-4.grove-peers","grove-5.grove-peers","grove-6.grove-peers","grove-7.grove-peers","grove-8.grove-peers"],"secret":"grove-peer-tls","side":"peer"}'
           terminationMessagePolicy: FallbackToLogsOnError
           env:
             - name: NAMESPACE

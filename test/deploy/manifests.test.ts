@@ -93,8 +93,9 @@ describe('the manifests', () => {
     ]);
   });
 
-  it('contain no Secret or ConfigMap, whose data a replacement would erase', () => {
-    expect(manifests.filter(({ object }) => ['Secret', 'ConfigMap'].includes(object.kind))).toEqual([]);
+  it("contain the CAs' Secret, so that it is not pruned, but no data of which the pods keep no copy", () => {
+    const stores = manifests.map(({ object }) => object).filter(({ kind }) => ['Secret', 'ConfigMap'].includes(kind));
+    expect(stores.map(({ metadata }) => metadata.name)).toEqual(['grove-authorities']);
   });
 
   it('allow enough time for a graceful shutdown', () => {

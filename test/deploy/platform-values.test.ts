@@ -107,6 +107,7 @@ for (const helm of ['helm', 'helm3']) {
       const objects = render(values, []);
       expect(render(values, [])).toEqual(objects);
       expect(objects.filter(({ kind }) => ['Secret', 'ConfigMap'].includes(kind)).map(({ metadata }) => metadata.name)).toEqual([
+        ...(mode === 'auto' ? ['grove-authorities'] : []),
         'grove-name-cannot-change',
       ]);
       expect(pods(objects)[0]?.spec?.initContainers).toMatchObject([{ name: 'check-name' }, { name: 'generate-password' }]);

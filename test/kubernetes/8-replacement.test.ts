@@ -3,30 +3,40 @@ import { manual } from './manual';
 import { useNamespace, type Namespace } from './namespace';
 
 const FORCE = '--server-side=false --force-replace';
+const RECORD = "kubectl get configmap grove-bootstrap --output 'jsonpath={.data.bootstrap}'";
 
 beforeAll(() => startNodes(3));
 
-/** Returns what no deployment may change. The UIDs reveal an object that was deleted and written again. */
-function stateOf(namespace: Namespace): Promise<string> {
-  return namespace.run(`kubectl get secret/grove-authorities secret/grove-superuser configmap/grove-bootstrap secret/grove-client-tls --output json |
-    jq --exit-status '[.items[] | [.metadata.uid, (.data | .["ca.crt"] // .)]] | select(all(.[1]))' | sha256sum`);
-}
+/** These print a checksum of what no deployment may change, and fail if it is empty. */
+const dataOf = (objects: string): string => `kubectl get ${objects} --output json |
+  jq --exit-status '[.items[].data | .["ca.crt"] // .] | select(all)' | sha256sum`;
+const AUTHORITIES = dataOf('secret/grove-authorities secret/grove-client-tls secret/grove-peer-tls');
+const PASSWORD_AND_RECORD = dataOf('secret/grove-superuser configmap/grove-bootstrap');
 
-/** Runs a deployment, and checks the state at once, because the pods would soon write a lost bootstrap record again. */
-async function expectKept(namespace: Namespace, script: string): Promise<void> {
-  const before = await stateOf(namespace);
-  await namespace.run(script);
-  expect(await stateOf(namespace)).toBe(before);
+async function expectAuthoritiesKept(namespace: Namespace, deploy: () => Promise<unknown>): Promise<void> {
+  const before = await namespace.run(AUTHORITIES);
+  await deploy();
   await namespace.run('kubectl rollout status deployment grove-certificates --timeout=5m');
   await namespace.settled(3);
-  expect([await stateOf(namespace), await namespace.grove('get /hello')]).toEqual([before, 'world']);
+  await namespace.waitFor(AUTHORITIES, before);
+  expect(await namespace.grove('get /hello')).toBe('world');
+}
+
+async function expectKept(namespace: Namespace, script: string): Promise<void> {
+  const before = await namespace.run(PASSWORD_AND_RECORD);
+  await expectAuthoritiesKept(namespace, async () => {
+    await namespace.run(script);
+    // The pods would soon write a lost bootstrap record again.
+    expect(await namespace.run(PASSWORD_AND_RECORD)).toBe(before);
+  });
+  expect(await namespace.run(PASSWORD_AND_RECORD)).toBe(before);
 }
 
 async function install(namespace: Namespace, script: string): Promise<void> {
   await namespace.run(`git archive 380f627a deploy | tar -x -C ${namespace.directory}\n${script}`);
   await namespace.settled(3);
   await namespace.grove('create /hello world');
-  await namespace.waitFor("kubectl get configmap grove-bootstrap --output 'jsonpath={.data.bootstrap}'", 'done');
+  await namespace.waitFor(RECORD, 'done');
 }
 
 describe('a Helm release of 0.6.0', () => {
@@ -63,18 +73,33 @@ describe('`helm template`', () => {
 });
 
 describe('an installation from the manifests of 0.6.0', () => {
-  const namespace = useNamespace('pruned');
-  const released = `${namespace.directory}/deploy/kubernetes`;
+  const PRUNE = 'kubectl apply -k deploy/kubernetes --prune --selector app.kubernetes.io/instance=grove';
 
-  beforeAll(() =>
-    install(namespace, `sed -i 's/newTag: .*/newTag: 380f627a/' ${released}/kustomization.yaml; kubectl apply -k ${released}`),
-  );
+  function useInstallation(name: string): Namespace {
+    const namespace = useNamespace(name);
+    const released = `${namespace.directory}/deploy/kubernetes`;
+    beforeAll(() =>
+      install(namespace, `sed -i 's/newTag: .*/newTag: 380f627a/' ${released}/kustomization.yaml; kubectl apply -k ${released}`),
+    );
+    return namespace;
+  }
 
-  test('keeps its CAs, its password and its bootstrap record in an upgrade that prunes', () =>
-    expectKept(
-      namespace,
-      `${manual('upgrades', 'Upgrade on Kubernetes')}\nkubectl apply -k deploy/kubernetes --prune --selector app.kubernetes.io/instance=grove`,
-    ));
+  describe('without the upgrade step', () => {
+    const namespace = useInstallation('pruned');
 
-  test('keeps them in `kubectl replace`', () => expectKept(namespace, 'kubectl replace -k deploy/kubernetes'));
+    test('keeps its CAs in an upgrade that prunes, and writes its bootstrap record again', async () => {
+      await expectAuthoritiesKept(namespace, () => namespace.run(PRUNE));
+      await namespace.waitFor(RECORD, 'done');
+    });
+
+    test('keeps its CAs, its password and its bootstrap record in `kubectl replace`', () =>
+      expectKept(namespace, 'kubectl replace -k deploy/kubernetes'));
+  });
+
+  describe('with the upgrade step', () => {
+    const namespace = useInstallation('protected');
+
+    test('also keeps its password in an upgrade that prunes', () =>
+      expectKept(namespace, `${manual('upgrades', 'Upgrade on Kubernetes')}\n${PRUNE}`));
+  });
 });

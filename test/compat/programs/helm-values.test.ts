@@ -51,6 +51,8 @@ function withUpgradeSteps(released: KubernetesObject[]): KubernetesObject[] {
   const monitoring = '{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"monitoring"}}}';
   const prometheus = { key: 'app.kubernetes.io/name', operator: 'In', values: ['prometheus', 'prometheus-agent'] };
   const text = JSON.stringify(released.filter((object) => !['Secret', 'ConfigMap'].includes(object.kind) || 'data' in object))
+    .replaceAll(/\\"authoritySecret\\":\\"([\w-]+)\\"/g, String.raw`\"authoritySecrets\":[\"$1\",\"$1-copy\"]`)
+    .replaceAll(/"resourceNames":\["([\w-]+-authorities)",/g, '$&"$1-copy",')
     .replaceAll('["get","patch"]', '["get","create","patch"]')
     .replaceAll(/(\\?")localhost\1,(?=\1)/g, '$&$1grove.internal$1,')
     .replace(monitoring, `$&,${JSON.stringify({ namespaceSelector: {}, podSelector: { matchExpressions: [prometheus] } })}`);

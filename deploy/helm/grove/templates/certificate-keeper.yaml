@@ -3,14 +3,15 @@
 {{- $authorities := printf "%s-authorities" (include "grove.name" .) -}}
 {{- $hasAccount := ne (toString (.Values.serviceAccount).create) "false" -}}
 {{- $account := ternary $name (include "grove.serviceAccount" .) $hasAccount -}}
-{{- $secrets := list $authorities -}}
+{{- $authoritySecrets := list $authorities (printf "%s-copy" $authorities) -}}
+{{- $secrets := $authoritySecrets -}}
 {{- $plans := list -}}
 {{- range $side := list "client" "peer" -}}
 {{- with include (printf "grove.%sTlsSecret" $side) $ -}}
 {{- $secrets = append $secrets . -}}
 {{- /* The kubelet fills in the namespace, which the Kustomize manifests do not know. The addresses are for `kubectl port-forward`. */ -}}
 {{- $names := concat (include "grove.dnsNames" (list $ $side "$(NAMESPACE)") | fromYamlArray) (ternary (list "127.0.0.1" "::1") list (eq $side "client")) -}}
-{{- $plans = append $plans (dict "side" $side "secret" . "authoritySecret" $authorities "names" $names "days" (divf ($.Values.tls.lifetimeMinutes | default 129600) 1440) | toJson) -}}
+{{- $plans = append $plans (dict "side" $side "secret" . "authoritySecrets" $authoritySecrets "names" $names "days" (divf ($.Values.tls.lifetimeMinutes | default 129600) 1440) | toJson) -}}
 {{- end -}}
 {{- end -}}
 # Creates the Secrets with the CAs and the certificates, and renews them. The replicas cannot read the CAs' keys.
@@ -52,6 +53,15 @@ spec:
           resources:
             requests: { cpu: 10m, memory: 64Mi }
             limits: { memory: 256Mi }
+{{- if not (include "grove.isConnected" .) }}
+---
+# Listed, so that a tool that prunes does not delete the CAs. If a tool erases them, the Deployment restores them from its copy.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- $annotations := set (include "grove.retained" . | fromYaml).annotations "argocd.argoproj.io/hook" "Skip" }}
+  {{- include "grove.metadata" (list . "-authorities" (dict "annotations" $annotations)) | nindent 2 }}
+{{- end }}
 {{- if $hasAccount }}
 ---
 apiVersion: v1

@@ -28,6 +28,10 @@ patches:
     target:
       kind: ServiceAccount
       name: grove-certificates
+  - patch: '{"$patch":"delete","apiVersion":"v1","kind":"Secret","metadata":{"name":"grove-authorities"}}'
+    target:
+      kind: Secret
+      name: grove-authorities
   - patch: '{"$patch":"delete","apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","metadata":{"name":"grove:to-upgrade-without-tls-add-the-component-insecure"}}'
     target:
       kind: Role

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { refreshSecrets, type Secret, type SecretPlan } from './certificate-secrets';
 import { DAY_MS } from './certificates';
 
-const plan: SecretPlan = { side: 'peer', secret: 'tls', authoritySecret: 'ca', names: ['grove-0.grove-peers'], days: 90 };
+const plan: SecretPlan = { side: 'peer', secret: 'tls', authoritySecrets: ['ca', 'copy'], names: ['grove-0.grove-peers'], days: 90 };
 
 describe("the certificates in an installation's Secrets", () => {
   let secrets: Record<string, Pick<Secret, 'data' | 'annotations'>>;
@@ -51,10 +51,27 @@ describe("the certificates in an installation's Secrets", () => {
     expect([stored('tls.crt').subjectAltName, daysLeft('tls.crt')]).toEqual(['DNS:other', 10]);
   });
 
+  it.each(plan.authoritySecrets)('keep their CA if the Secret %s is erased', async (name) => {
+    await refreshSecrets(plan, read);
+    const before = structuredClone(secrets);
+    secrets[name] = { data: {}, annotations: {} };
+    expect(await refreshSecrets(plan, read)).toBeNull();
+    expect(secrets).toEqual(before);
+  });
+
+  it('follow a CA that replaces the one in the first Secret', async () => {
+    await refreshSecrets({ ...plan, authoritySecrets: ['copy'] }, read);
+    await refreshSecrets({ ...plan, secret: 'other', authoritySecrets: ['ca'] }, read);
+    const replacement = secrets['ca']?.data;
+    await refreshSecrets(plan, read);
+    expect([secrets['copy']?.data, secrets['tls']?.data['ca.crt']]).toEqual([replacement, replacement?.['peer.crt']]);
+  });
+
   it('are replaced together with a lost CA', async () => {
     await refreshSecrets(plan, read);
     const first = stored('ca.crt');
     delete secrets['ca'];
+    delete secrets['copy'];
     await refreshSecrets(plan, read);
     expect([isIssuedBy(first), isIssuedBy(stored('ca.crt'))]).toEqual([false, true]);
   });

@@ -25,8 +25,8 @@ export interface SecretPlan {
   readonly side: 'client' | 'peer';
   /** The Secret for `tls.crt`, `tls.key` and `ca.crt`. */
   readonly secret: string;
-  /** The Secret for `SIDE.crt` and `SIDE.key`, which no replica can read. */
-  readonly authoritySecret: string;
+  /** Each of these Secrets holds `SIDE.crt` and `SIDE.key`, and no replica can read them. If they differ, the first CA is copied. */
+  readonly authoritySecrets: readonly string[];
   readonly names: readonly string[];
   readonly days: number;
 }
@@ -44,7 +44,7 @@ export async function refreshSecrets(plan: SecretPlan, read: (name: string) => P
     throw new CliError(
       `the Secret ${plan.secret} holds a certificate from another issuer; set tls.mode=secrets to keep it, or delete the Secret`,
     );
-  const authority = await currentAuthority(side, await read(plan.authoritySecret));
+  const authority = await currentAuthority(side, await Promise.all(plan.authoritySecrets.map(read)));
   const usages: CertificateRequest['usages'] = side === 'peer' ? ['serverAuth', 'clientAuth'] : ['serverAuth'];
   const request = { commonName: 'Grove replica', names, usages, days };
   const wanted = JSON.stringify(request);
@@ -54,12 +54,14 @@ export async function refreshSecrets(plan: SecretPlan, read: (name: string) => P
   return expiryOf(cert);
 }
 
-async function currentAuthority(side: SecretPlan['side'], secret: Secret): Promise<KeyPair> {
-  const { [`${side}.crt`]: cert, [`${side}.key`]: key } = secret.data;
-  const stored = cert === undefined || key === undefined ? null : { cert, key };
-  if (stored !== null && !isHalfOver(stored.cert, AUTHORITY_DAYS)) return stored;
-  const authority = await (stored === null ? createAuthority(`Grove ${side} CA`) : renewAuthority(stored));
-  await secret.update({ [`${side}.crt`]: authority.cert, [`${side}.key`]: authority.key }, {});
+async function currentAuthority(side: SecretPlan['side'], secrets: readonly Secret[]): Promise<KeyPair> {
+  const [cert, key] = [`${side}.crt`, `${side}.key`];
+  const stored = secrets.map(({ data }) => ({ cert: data[cert] ?? '', key: data[key] ?? '' })).find((pair) => pair.cert && pair.key);
+  let authority = stored ?? (await createAuthority(`Grove ${side} CA`));
+  if (isHalfOver(authority.cert, AUTHORITY_DAYS)) authority = await renewAuthority(authority);
+  for (const secret of secrets)
+    if (secret.data[cert] !== authority.cert || secret.data[key] !== authority.key)
+      await secret.update({ [cert]: authority.cert, [key]: authority.key }, {});
   return authority;
 }
 
