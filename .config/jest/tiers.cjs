@@ -11,7 +11,7 @@ exports.tiers = {
     script: 'test:extended',
     runsOn: 'commit',
     isOnShippedNode: true,
-    workers: { simulation: 1, thorough: 3, cluster: 2, planted: 1, load: 1 },
+    workers: { thorough: 3, cluster: 2, simulation: 1, planted: 1, load: 1 },
   },
   long: { script: 'test:long', runsOn: 'schedule', isOnShippedNode: true, workers: { long: 1 } },
   kubernetes: { script: 'test:kubernetes', runsOn: 'schedule', workers: { kubernetes: 1 } },
@@ -28,6 +28,6 @@ exports.commitSteps = [
   ...Object.keys(exports.tiers.extended.workers).map((project) => ({
     script: exports.tiers.extended.script,
     project,
-    isBackground: project === 'planted',
+    isBackground: project === 'simulation' || project === 'planted',
   })),
 ];

@@ -479,26 +479,26 @@ tests:
             exp_annotations:
               summary: The client certificate of grove-0 expires in 20d 23h 40m 0s.
               description: "Less than a quarter of its lifetime, and less than 21 days, is left. Remedy: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error."
-  - name: a one-day certificate that is not renewed
+  - name: a two-hour certificate that is not renewed
     interval: 5m
     input_series:
       - series: grove_certificate_expiry_timestamp_seconds{job="grove", instance="grove-0", certificate="peer"}
-        values: 86400x288
+        values: 7200x24
       - series: grove_certificate_lifetime_seconds{job="grove", instance="grove-0", certificate="peer"}
-        values: 86400x288
+        values: 7200x24
     alert_rule_test:
-      - eval_time: 17h
+      - eval_time: 85m
         alertname: GroveCertificateExpires
-      - eval_time: 19h
+      - eval_time: 105m
         alertname: GroveCertificateExpires
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-0, certificate: peer }
             exp_annotations:
-              summary: The peer certificate of grove-0 expires in 5h 0m 0s.
+              summary: The peer certificate of grove-0 expires in 15m 0s.
               description: "Less than a quarter of its lifetime, and less than 21 days, is left. Remedy: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error."
-      - eval_time: 21h
+      - eval_time: 106m
         alertname: GroveCertificateExpired
-      - eval_time: 22h
+      - eval_time: 110m
         alertname: GroveCertificateExpired
         exp_alerts:
           - exp_labels: { severity: critical, job: grove, instance: grove-0, certificate: peer }

@@ -10,7 +10,7 @@ import { unaryCall } from '../cluster/unary-call';
 import { HoldLostError, connectRecipes, type Recipes } from '@grove/typescript/recipes';
 import type { SeededRandom } from '@grove/test-kit';
 import { decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
-import { QUICK_JVM } from '../clients/conformance/java-driver';
+import { QUICK_JVM } from '../clients/jvm';
 import { registerProcess, unregisterProcess } from '../cluster/reaper';
 import { pause, until } from '../cluster/until';
 import { LOCK_TIMEOUT_MS } from '../locks/lock-environment';

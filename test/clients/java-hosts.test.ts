@@ -8,8 +8,7 @@ import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { ServerProcess } from '../cluster/server-process';
 import { FatalProbeError, until } from '../cluster/until';
-import { runBuildCommand } from './build-cache';
-import { QUICK_JVM } from './conformance/java-driver';
+import { QUICK_JVM, runMaven } from './jvm';
 import { installJavaLibrary, javaLibrary } from './java-library';
 
 jest.setTimeout(300_000);
@@ -39,8 +38,7 @@ function buildSpringApplication(directory: string): string {
   cpSync(join(PROGRAMS, 'spring-boot'), join(project, 'src', 'main', 'java', 'example'), { recursive: true });
   const pom = applicationPom.replace("<!-- the guide's dependencies -->", dependency).replace('<!-- further plugins -->', plugin);
   writeFileSync(join(project, 'pom.xml'), pom);
-  const args = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repository}`, '-Dmaven.test.skip', 'package'];
-  const failure = runBuildCommand('mvn', args, project, { MAVEN_OPTS: QUICK_JVM.join(' ') });
+  const failure = runMaven([`-Dmaven.repo.local=${repository}`, '-Dmaven.test.skip', 'package'], project);
   if (failure !== null) throw new Error(failure);
   return join(directory, 'application', 'target', 'grove-guide-example-1.jar');
 }

@@ -7,7 +7,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { pause } from '../cluster/until';
 import { ClientNetwork } from './conformance/client-network';
 import { Driver, type Client } from './conformance/driver';
-import { QUICK_JVM } from './conformance/java-driver';
+import { QUICK_JVM } from './jvm';
 import { childCount, eventually, upTo } from './conformance/scenario';
 import { javaLibrary } from './java-library';
 

@@ -8,7 +8,7 @@ import { compiledJava } from './compiled-java';
 import { buildJavaDriver } from './conformance/java-driver';
 
 /** Returns a class path with the Java client and its dependencies. It shares the conformance driver's build, which takes a while. */
-export function javaLibrary(): ClassPath {
+export function javaLibrary(): ReturnType<typeof buildJavaDriver> {
   const output = join(repositoryRoot, '.grove', 'conformance');
   mkdirSync(output, { recursive: true });
   return buildJavaDriver(output);

@@ -6,7 +6,7 @@ import { FaultProxy } from '../cluster/fault-proxy';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { pause } from '../cluster/until';
 import { Driver } from './conformance/driver';
-import { QUICK_JVM } from './conformance/java-driver';
+import { QUICK_JVM } from './jvm';
 import { javaLibrary } from './java-library';
 
 jest.setTimeout(120_000);

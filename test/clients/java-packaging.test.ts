@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { TestAuthority, writeTempFiles } from '@grove/replica/testing/certificates.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
-import { QUICK_JVM } from './conformance/java-driver';
+import { QUICK_JVM } from './jvm';
 import { installJavaLibrary, javaLibrary, type InstalledLibrary } from './java-library';
 
 jest.setTimeout(300_000);

@@ -18,7 +18,10 @@ export function pythonWith(requirements: string): { readonly python: string } | 
   const directory = mkdtempSync(`${link}-`);
   const steps: readonly (readonly [string, readonly string[]])[] = [
     ['python3', ['-m', 'venv', directory]],
-    [join(directory, 'bin', 'python'), ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements]],
+    [
+      join(directory, 'bin', 'python'),
+      ['-m', 'pip', 'install', '--quiet', '--no-compile', '--disable-pip-version-check', '-r', requirements],
+    ],
   ];
   for (const [file, args] of steps) {
     const done = spawnSync(file, args, { encoding: 'utf8' });

@@ -23,7 +23,6 @@ export function testPythonFrameworks(name: string, requirements: string, files: 
         encoding: 'utf8',
         env: {
           ...process.env,
-          PYTHONDONTWRITEBYTECODE: '1',
           PYTHONPATH: join(PACKAGE, 'src'),
           GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
         },

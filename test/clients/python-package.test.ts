@@ -23,7 +23,7 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
     const done = spawnSync(file, args, {
       cwd: directory,
       encoding: 'utf8',
-      env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1', ...env },
+      env: { ...process.env, ...env },
       timeout: 360_000,
     });
     if (done.status !== 0) throw new Error(`"${file} ${args.join(' ')}" failed:\n${outputOf(done)}`);

@@ -9,7 +9,12 @@
 'use strict';
 
 const { subscribe, unsubscribe } = require('node:diagnostics_channel');
+const { join } = require('node:path');
 const TunedEnvironment = require('../../.config/jest/environment.cjs');
+
+// Python compiles each module once, and keeps the bytecode out of the source directories.
+delete process.env.PYTHONDONTWRITEBYTECODE;
+process.env.PYTHONPYCACHEPREFIX = join(__dirname, '..', '..', '.grove', 'python-bytecode');
 
 const FAILURE_EVENTS = new Set(['test_fn_failure', 'hook_failure', 'error']);
 const REPORTED_CHARS_MAX = 4_000;

@@ -35,7 +35,7 @@ const python: Language = {
   async run(root, program, ...args) {
     const found = pythonEnvironment();
     if ('missing' in found) throw new Error(found.missing);
-    const env = { ...process.env, PYTHONPATH: join(root, 'packages', 'python', 'src'), PYTHONDONTWRITEBYTECODE: '1' };
+    const env = { ...process.env, PYTHONPATH: join(root, 'packages', 'python', 'src') };
     return (await execute(found.python, [program, ...args], { env })).stdout;
   },
 };

@@ -34,12 +34,10 @@ describe('the Prometheus configuration', () => {
         .replaceAll('job: grove', 'job: prod/grove, namespace: prod')
         // Without quotes, a series such as 0x10 would be parsed as a hexadecimal number.
         .replace(/values: (.*)/g, 'values: "$1"');
-      const { tests, ...settings } = parse(cases) as { readonly tests: readonly { readonly interval: string }[] };
       const copy = newDataDirectory('chart-alerts');
       mkdirSync(copy, { recursive: true });
       writeFileSync(join(copy, 'rules.yaml'), JSON.stringify(rule?.spec));
-      // The case that spans a day takes most of the time, and a shorter one covers the same rules.
-      writeFileSync(join(copy, 'test.yaml'), JSON.stringify({ ...settings, tests: tests.filter(({ interval }) => interval !== '5m') }));
+      writeFileSync(join(copy, 'test.yaml'), JSON.stringify(parse(cases)));
       expect(promtool('test', 'rules', join(copy, 'test.yaml'))).toEqual({
         status: 0,
         output: expect.stringContaining('SUCCESS') as string,

@@ -14,12 +14,15 @@ const SEEDS = 60;
 const from = 1;
 const MAIN = [...RUN_SOURCES, join(__dirname, 'main.ts')];
 
+// CI runs this file at idle priority, so it can wait for a core for minutes.
+jest.setTimeout(1_200_000);
+
 test(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, async () => {
   const summary = await runSeeds('cluster', seedRange(from, SEEDS), { jobs: 2 });
   expect(summary.violations.map((violation) => describeViolation(violation, 'cluster', null))).toEqual([]);
   expect(summary.missing()).toEqual([]);
   expect(summary.seeds).toBe(SEEDS);
-}, 600_000);
+});
 
 const expectNoViolation = async (_: string, seed: number): Promise<void> =>
   expect((await runSeeds('timeliness', [seed], { jobs: 1 })).violations).toEqual([]);
@@ -30,20 +33,19 @@ describe("P13: the delay of the leader's messages grows", () => {
     ["a follower's late writes do not delay the detection", 2_084_529],
     ['a follower whose replies are far apart is asked to lead', 2_095_783],
     ['a leader that still commits is replaced if it cannot confirm sessions', 3_060_832],
-  ])('%s', expectNoViolation, 60_000);
+  ])('%s', expectNoViolation);
 
   // Known faults: see "Known limits" in packages/engine/DESIGN.md. If an unrelated change makes one of them pass, find another seed.
   test.failing.each([
     ['a client that returns to a leader whose links have almost stopped is served within 3 s', 2_037_299],
     ['a client is served within 5 s if its follower fails while the leader is not yet slow enough to be replaced', 99_300_974],
-  ])('%s', expectNoViolation, 60_000);
+  ])('%s', expectNoViolation);
 });
 
 // Known fault: the follower reports the heartbeat again when it returns, which restarts the timeout.
 test.failing.each([["a dead client's session expires in time if its follower lost the confirmation of its last heartbeat", 5_180]])(
   '%s',
   expectNoViolation,
-  60_000,
 );
 
 describe('the simulation', () => {

@@ -5,7 +5,8 @@ import { repositoryRoot, RUN_SOURCES } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
 import type { Capability } from './capabilities';
-import { buildJavaDriver, QUICK_JVM } from './java-driver';
+import { QUICK_JVM } from '../jvm';
+import { buildJavaDriver } from './java-driver';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'conformance');
 const PYTHON_PACKAGE = join(repositoryRoot, 'packages', 'python');
@@ -57,7 +58,7 @@ function pythonDriver(name: string, api: string): DriverProgram | { readonly mis
   writeFileSync(requirements, [...list.matchAll(/"([^"]+)"/g)].map(([, requirement = '']) => `${requirement}\n`).join(''));
   const found = pythonWith(requirements);
   if ('missing' in found) return found;
-  const env = { PYTHONPATH: [join(PYTHON_PACKAGE, 'src'), PYTHON_PACKAGE].join(delimiter), PYTHONDONTWRITEBYTECODE: '1' };
+  const env = { PYTHONPATH: [join(PYTHON_PACKAGE, 'src'), PYTHON_PACKAGE].join(delimiter) };
   return { name, file: found.python, args: [join(HERE, 'python', 'driver.py'), api], env };
 }
 

@@ -3,37 +3,31 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
-import { runBuildCommand } from '../build-cache';
+import { runMaven } from '../jvm';
 
 const DRIVER = 'test/clients/conformance/java';
-const INPUTS = [
-  // Maven reads the POM of every module, also of those that it does not build.
-  ...readdirSync(join(repositoryRoot, 'packages', 'java'))
-    .map((name) => `packages/java/${name}/pom.xml`)
-    .filter((file) => existsSync(join(repositoryRoot, file))),
-  ...['pom.xml', 'LICENSE', 'client/src/main'].map((path) => `packages/java/${path}`),
-  ...['coordination', 'recipe'].map((name) => `proto/grove/v1/${name}.proto`),
-  ...['pom.xml', 'src'].map((path) => `${DRIVER}/${path}`),
-];
+export const SPRING_EXAMPLE = 'packages/java/examples/spring-boot';
+const INPUT = /^proto\/|\/(pom\.xml$|LICENSE$|src\/main\/)/;
 
-/** These options shorten the start of a JVM, and keep it from competing with the replicas for the cores. */
-export const QUICK_JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto', '-XX:-UsePerfData'];
-
-function filesOf(input: string): string[] {
-  if (!input.endsWith('/src') && !input.endsWith('/main')) return [input];
-  const entries = readdirSync(join(repositoryRoot, input), { recursive: true, withFileTypes: true });
-  return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => relative(repositoryRoot, join(parentPath, name)));
+function inputsIn(directory: string): string[] {
+  return readdirSync(join(repositoryRoot, directory), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(repositoryRoot, join(parentPath, name)))
+    .filter((file) => INPUT.test(file) && !file.includes('/target/'));
 }
 
 /**
- * Builds the Java client and its driver below `output`, once per version of their sources. Returns the class path.
+ * Builds the Java client, its driver and the Spring Boot example below `output`, once per version of their sources. Compiling the client
+ * takes most of the time, so they share one build.
  *
  * @throws Error if they do not compile.
  */
-export function buildJavaDriver(output: string): { readonly classPath: string } | { readonly missing: string } {
+export function buildJavaDriver(
+  output: string,
+): { readonly classPath: string; readonly springExample: string } | { readonly missing: string } {
   if (['javac', 'mvn'].some((command) => spawnSync('sh', ['-c', `command -v ${command}`]).status !== 0))
     return { missing: 'a JDK and Maven are not installed' };
-  const files = INPUTS.flatMap(filesOf).sort();
+  const files = ['packages/java', 'proto', DRIVER].flatMap(inputsIn).sort();
   const hash = createHash('sha256');
   for (const file of files) hash.update(readFileSync(join(repositoryRoot, file)));
   const target = join(output, `java-${hash.digest('hex').slice(0, 12)}`);
@@ -42,16 +36,16 @@ export function buildJavaDriver(output: string): { readonly classPath: string } 
     const work = mkdtempSync(join(output, 'java-build-'));
     try {
       for (const file of files) cpSync(join(repositoryRoot, file), join(work, file));
-      const args = ['--batch-mode', '--quiet', '--file', 'packages/java', '-Pdriver', '-Dmaven.test.skip', 'package'];
-      args.push('--projects', `../../${DRIVER}`, '--also-make');
-      const failure = runBuildCommand('mvn', args, work, { MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} ${QUICK_JVM.join(' ')}` });
+      const projects = ['--projects', `../../${DRIVER},examples/spring-boot`, '--also-make'];
+      const failure = runMaven(['--file', 'packages/java', '-Pdriver,example', '-Dmaven.test.skip', ...projects, 'package'], work);
       if (failure?.includes('COMPILATION ERROR') === true) throw new Error(failure);
       if (failure !== null) return { missing: failure };
       cpSync(join(work, 'packages/java/client/dependency-reduced-pom.xml'), join(work, DRIVER, 'target', 'grove-client.pom'));
+      renameSync(join(work, SPRING_EXAMPLE, 'target', 'reports.jar'), join(work, DRIVER, 'target', 'reports.jar'));
       if (!existsSync(target)) renameSync(join(work, DRIVER, 'target'), target);
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
-  return { classPath: `${join(target, 'classes')}:${join(target, 'dependency', '*')}` };
+  return { classPath: `${join(target, 'classes')}:${join(target, 'dependency', '*')}`, springExample: join(target, 'reports.jar') };
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
-import { QUICK_JVM } from '../conformance/java-driver';
+import { QUICK_JVM } from '../jvm';
 import { compiledWithJavaLibrary } from '../java-library';
 import { pythonWith } from '../python-environment';
 
@@ -54,7 +54,7 @@ function python(): Build {
   if (spawnSync('python3', ['--version']).status !== 0) return { missing: 'python3 is not installed' };
   const found = pythonWith(join(PACKAGES, 'python', 'requirements-dev.txt'));
   if ('missing' in found) return found;
-  const env = { PYTHONPATH: join(PACKAGES, 'python', 'src'), PYTHONDONTWRITEBYTECODE: '1' };
+  const env = { PYTHONPATH: join(PACKAGES, 'python', 'src') };
   return { exitCodeAfterCtrlC: 0, file: found.python, args: [join(PACKAGES, 'python', 'examples', 'scheduler.py')], env };
 }
 

@@ -6,11 +6,12 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { ServerProcess } from '../../cluster/server-process';
 import { pause, until } from '../../cluster/until';
-import { QUICK_JVM } from '../conformance/java-driver';
+import { SPRING_EXAMPLE } from '../conformance/java-driver';
 import { guideBlock } from '../guide-blocks';
+import { javaLibrary } from '../java-library';
+import { QUICK_JVM } from '../jvm';
 import { injectFaults } from './replica-faults';
 import { WAIT_MS } from './scheduler-fleet';
-import { buildSpringExample, hasJava, SPRING_EXAMPLE } from './spring-example';
 
 jest.setTimeout(300_000);
 
@@ -31,7 +32,10 @@ test('the guide shows the example, which has at most 60 lines', () => {
   expect((program + properties).trimEnd().split('\n').length).toBeLessThanOrEqual(60);
 });
 
-(hasJava ? describe : describe.skip)('three copies of the Spring Boot example (needs a JDK and Maven)', () => {
+const library = javaLibrary();
+const jar = 'springExample' in library ? library.springExample : '';
+
+(jar !== '' ? describe : describe.skip)('three copies of the Spring Boot example (needs a JDK and Maven)', () => {
   let cluster: GroveCluster;
   let client: GroveClient;
   const copies: Copy[] = [];
@@ -51,7 +55,6 @@ test('the guide shows the example, which has at most 60 lines', () => {
   }
 
   beforeAll(async () => {
-    const jar = buildSpringExample();
     cluster = await GroveCluster.start({ name: 'spring-example' });
     client = await connect({ endpoints: cluster.endpoints() });
     await client.put('/config/reports/report/interval', '100ms', { parents: true });

@@ -6,6 +6,7 @@ import { repositoryRoot } from '../../cluster/repository';
 import { FatalProbeError, until } from '../../cluster/until';
 import { cachedBuild, runBuildCommand } from '../build-cache';
 import { guideBlock } from '../guide-blocks';
+import { QUICK_JVM, runMaven } from '../jvm';
 import { pythonWith } from '../python-environment';
 
 const PROTO = join(repositoryRoot, 'proto');
@@ -56,13 +57,13 @@ export function buildPrograms(): Record<string, Launcher> {
   const java = found(
     cachedBuild('grpc-java-failover', javaSources, (directory) => {
       const goals = ['compile', 'dependency:copy-dependencies', `-DoutputDirectory=${directory}`];
-      const failure = runBuildCommand('mvn', ['--quiet', '--batch-mode', ...goals], JAVA_PROJECT);
+      const failure = runMaven(goals, JAVA_PROJECT);
       if (failure === null) cpSync(join(JAVA_PROJECT, 'target', 'classes'), directory, { recursive: true });
       return failure;
     }),
   );
-  const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${java.directory}${delimiter}${join(java.directory, '*')}`];
-  const pythonEnv = { PYTHONPATH: stubs.directory, PYTHONDONTWRITEBYTECODE: '1' };
+  const jvm = [...QUICK_JVM, '-cp', `${java.directory}${delimiter}${join(java.directory, '*')}`];
+  const pythonEnv = { PYTHONPATH: stubs.directory };
   return {
     grpcio: (env, path) => spawn(python, [join(EXAMPLES, 'python', 'failover.py'), PROTO, path], { env: { ...env, ...pythonEnv } }),
     'grpc-go': (env, path) => spawn(join(go.directory, 'failover'), [PROTO, path], { env }),

@@ -73,7 +73,6 @@ function kazooWith(python: string, program = 'kazoo_recipes.py'): ReturnType<For
   return runs((endpoints) => ({
     file: python,
     args: [join(HERE, program), ...endpoints],
-    env: { PYTHONDONTWRITEBYTECODE: '1' },
   }));
 }
 

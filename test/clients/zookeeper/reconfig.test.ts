@@ -37,7 +37,6 @@ async function byKazoo(python: string, cluster: GroveCluster): Promise<void> {
   const { code, output } = await runProgram({
     file: python,
     args: [program, endpoint, PASSWORD, requested, listed],
-    env: { PYTHONDONTWRITEBYTECODE: '1' },
   });
   expect({ code, oks: output.split('\n').filter((line) => line.startsWith('ok ')).length, output }).toMatchObject({ code: 0, oks: 4 });
 }

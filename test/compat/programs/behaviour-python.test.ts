@@ -26,7 +26,6 @@ if ('missing' in found) process.stderr.write(`left out: the behaviour of the Pyt
         const env = {
           ...process.env,
           PYTHONPATH: join(root(), 'packages', 'python', 'src'),
-          PYTHONDONTWRITEBYTECODE: '1',
           GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
         };
         const { stdout } = await promisify(execFile)(python, [recordedFile(LATEST_COMMIT, 'python/behaviour.py'), cluster.endpoint(1)], {

@@ -5,11 +5,11 @@ const SEEDS = 8;
 /** For each planted fault, the invariant that it violates, and a seed that finds it. If that seed no longer does, the next ones are tried. */
 const FOUND_BY: Readonly<Record<string, readonly [RegExp, number]>> = {
   'history-not-synced': [/availability/, 34],
-  'names-not-synced': [/purge|abandoned|availability/, 27],
-  'acls-not-recorded': [/reference/, 1],
+  'names-not-synced': [/purge|abandoned|availability/, 33],
+  'acls-not-recorded': [/reference/, 2],
   'purge-keeps-files': [/purge|abandoned|retention/, 2],
   'nothing-expires': [/retention/, 1],
-  'expires-early': [/availability/, 6],
+  'expires-early': [/availability/, 8],
   'time-in-last-gap': [/time/, 4],
   'recovery-keeps-time': [/abandoned/, 2],
   'recovery-keeps-history': [/abandoned/, 2],

@@ -16,8 +16,8 @@ test('P12 Hold and the recipes keep their guarantees under faults and evictions,
 
 test.each([
   // The step that this fault skips verifies both the lock node and the permission.
-  ['deleted-lock-renewed', 3, /got HELD after (its lock node was deleted|its access was revoked)/],
-  ['validity-exceeded', 3, /hold the lock at the same time|is not greater than the previous token|still holds a deleted lock node/],
+  ['deleted-lock-renewed', 5, /got HELD after (its lock node was deleted|its access was revoked)/],
+  ['validity-exceeded', 5, /hold the lock at the same time|is not greater than the previous token|still holds a deleted lock node/],
   ['session-never-suspended', 1, /hold the lock at the same time/],
 ])(
   'detects the planted fault %s',

@@ -4,10 +4,10 @@ import { SUBTREE_FAULTS, type SubtreeFault } from './subtree-faults';
 /** The first seed that finds each fault. If a change moves it, the search continues from there. */
 const FIRST_SEEDS: Record<SubtreeFault, number> = {
   'copy-not-checked': 9,
-  'acl-change-ignored': 34,
+  'acl-change-ignored': 235,
   'preview-ignored': 21,
   'recreation-ignored': 163,
-  'temporary-acl-unreadable': 730,
+  'temporary-acl-unreadable': 861,
   'counter-not-set': 27,
 };
 

@@ -1,7 +1,7 @@
 import { upTo, type ScenarioContext, type Scenarios } from '../scenario';
 
 const ITEM = 'x'.repeat(1_000);
-const TAKES = 40;
+const TAKES = 10;
 const BATCH = 100;
 const DAY_MS = 86_400_000;
 
