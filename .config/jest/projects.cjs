@@ -32,6 +32,7 @@ const underLoad = [
   'chaos/chaos',
   'clients/conformance/faults',
   'clients/conformance/timeliness',
+  'clients/grpc/failover',
 ];
 
 /** Tests that build other programs, repeat a scenario to collect statistics, or are longer versions of other tests. */

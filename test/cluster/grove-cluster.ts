@@ -262,15 +262,17 @@ export class GroveCluster {
 
   /** Waits until /readyz succeeds on the given replicas (default: all running replicas). */
   async waitReady(ids: readonly number[] = this.ids.filter((id) => this.isRunning(id)), timeoutMs = START_MS): Promise<void> {
-    await Promise.all(
-      ids.map((id) =>
-        until(`replica ${id} is ready; log: ${this.logFile(id)}`, timeoutMs, async () => {
-          const end = this.member(id).process?.exitStatus ?? null;
-          if (end !== null) throw new FatalProbeError(`replica ${id} exited: ${JSON.stringify(end)}\n${this.process(id).logTail()}`);
-          return (await fetch(this.httpUrl(id, '/readyz'), { signal: AbortSignal.timeout(STATUS_MS) })).ok;
-        }),
-      ),
-    );
+    // Polling takes CPU time from the starting replicas, so only one is polled at a time.
+    const deadline = performance.now() + timeoutMs;
+    for (const [index, id] of ids.entries()) {
+      await until(`replica ${id} is ready; log: ${this.logFile(id)}`, deadline - performance.now(), async () => {
+        for (const each of ids.slice(index)) {
+          const end = this.member(each).process?.exitStatus ?? null;
+          if (end !== null) throw new FatalProbeError(`replica ${each} exited: ${JSON.stringify(end)}\n${this.process(each).logTail()}`);
+        }
+        return (await fetch(this.httpUrl(id, '/readyz'), { signal: AbortSignal.timeout(STATUS_MS) })).ok;
+      });
+    }
   }
 
   /** Waits for a replica that reports itself as leader in the highest known term, and returns its ID. */

@@ -182,5 +182,7 @@ export const tokenOf = (response: HoldResponse): number => (response.state === '
 
 /** Returns a message as the server receives it. */
 export function decoded<Name extends keyof Messages>(name: Name, fields: Encodable<Messages[Name]>): Messages[Name] {
-  return decodeMessage<Name>(name, encodeMessage(name, fields)) as Messages[Name];
+  const message = decodeMessage(name, encodeMessage(name, fields));
+  if (message === null) throw new Error(`cannot decode ${name}`);
+  return message;
 }

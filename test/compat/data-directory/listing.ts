@@ -37,11 +37,8 @@ const STAT_FIELDS = [
 export async function listAll(client: GroveClient): Promise<Listing> {
   /** Returns a subtree in depth-first order. Siblings are read concurrently, so that their requests share messages. */
   const visit = async (path: string): Promise<(readonly [string, ListedZnode])[]> => {
-    const [{ data, noData, stat }, { acl }, { children }] = await Promise.all([
-      client.getData(path),
-      client.getAcl(path),
-      client.getChildren(path),
-    ]);
+    const [{ data, noData, stat }, { acl }] = await Promise.all([client.getData(path), client.getAcl(path)]);
+    const { children } = stat.numChildren > 0 ? await client.getChildren(path) : { children: [] };
     const fields = stat as unknown as Readonly<Record<string, unknown>>;
     const znode: ListedZnode = {
       data: Buffer.from(data).toString('base64'),

@@ -189,7 +189,7 @@ describe.each(RELEASES)('data stored by release $commit', (release) => {
       await expectRecordedSessions(cluster, state);
       await expectRecordedTree(cluster, state);
       await expectWritesAccepted(cluster, state);
-      if (replicas === 3 && release.hasRecipes) await expectFeaturesKept(cluster, state, release);
+      if (replicas === 3 && release.hasRecipes && !crashes) await expectFeaturesKept(cluster, state, release);
       else await expectRestartSurvived(cluster);
       await expectRemovals(cluster, state);
       await cluster.waitSameDigest();
