@@ -1,6 +1,6 @@
 /**
  * Lint rules: strict types, and no I/O, clock or randomness in the packages that the simulator runs ("pure" packages). Oxlint runs the
- * rules that need type information (oxlint.json), and Prettier handles formatting.
+ * rules that need type information (oxlint.json), and Oxfmt handles formatting.
  */
 import { createRequire } from 'node:module';
 import js from '@eslint/js';

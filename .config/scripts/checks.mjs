@@ -24,7 +24,13 @@ const oxlint = node(
   ...[tool('oxlint', 'bin/oxlint'), '--config=.config/oxlint.json', '--type-aware', '--no-error-on-unmatched-pattern'],
   ...['*.{js,cjs,mjs}', 'packages/wire/src/generated'].map((pattern) => `--ignore-pattern=${pattern}`),
 );
-const prettier = node(tool('prettier', 'bin/prettier.cjs'), '--config=.config/prettier.json', '--ignore-path=.config/prettierignore');
+const oxfmt = node(
+  ...[tool('oxfmt', 'bin/oxfmt'), '--config=.config/oxfmt.json', '--no-error-on-unmatched-pattern'],
+  // Markdown is laid out by hand, Helm's templates are not YAML, and the others are generated or belong to another language.
+  ...['*.{md,toml}', 'test/bench/results*.json', 'wire/src/generated/**', 'helm/grove/{templates,files}/**', 'deploy/kubernetes/**'].map(
+    (pattern) => `!**/${pattern}`,
+  ),
+);
 const language = (/** @type {string[]} */ ...args) => node('.config/scripts/languages/main.mjs', ...args);
 /** @type {(name: string) => Pick<Check, 'command' | 'fix'>} */
 const fixable = (name) => ({ command: language(name), fix: language(name, '--fix') });
@@ -42,13 +48,7 @@ const checks = [
   lintCheck,
   { name: 'lint with types (oxlint)', inputs: /[.]tsx?$/, command: oxlint, paths: ['.'] },
   { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', inputs: /[.]go$|^(packages\/go|proto)\//, ...fixable('go') },
-  {
-    name: 'format (prettier)',
-    inputs: /./,
-    command: [...prettier, '--check', '--ignore-unknown', '--log-level=warn'],
-    // Prettier would list even an ignored directory, and running tests change this one.
-    paths: ['.', '!.grove'],
-  },
+  { name: 'format (oxfmt)', inputs: /./, command: [...oxfmt, '--check'], paths: ['.'] },
   {
     name: 'type check of sources, tests and scripts (tsc)',
     inputs: /^(?!packages\/console\/page\/).*[.](ts|[cm]js|proto)$/,
@@ -108,7 +108,7 @@ export const fixes = [
   node('.config/scripts/manifests/main.mjs'),
   [...oxlint, '--fix', '.'],
   [...eslint, '--fix', '.'],
-  [...prettier, '--write', '--log-level=warn', '.'],
+  [...oxfmt, '.'],
 ];
 
 /** @returns {Check[]} */

@@ -12,5 +12,6 @@ export interface ForeignClient {
    * lines. `run` may kill and restart replicas of `cluster`.
    */
   prepare():
-    { readonly missing: string } | { readonly run: (endpoints: readonly string[], cluster?: GroveCluster) => Promise<readonly string[]> };
+    | { readonly missing: string }
+    | { readonly run: (endpoints: readonly string[], cluster?: GroveCluster) => Promise<readonly string[]> };
 }

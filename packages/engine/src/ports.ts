@@ -215,7 +215,8 @@ export interface DiskSpace {
  * be able to. `reason` never contains the credential.
  */
 export type Verdict<Verified = null> =
-  { readonly type: 'valid'; readonly verified: Verified } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
+  | { readonly type: 'valid'; readonly verified: Verified }
+  | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
 
 export interface TokenClaims {
   /** Identities as `scheme:id`, with the token's subject first. */

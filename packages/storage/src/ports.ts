@@ -6,7 +6,8 @@
  */
 
 export type KeyValueOp =
-  { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array } | { readonly type: 'delete'; readonly key: Uint8Array };
+  | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
+  | { readonly type: 'delete'; readonly key: Uint8Array };
 
 export interface KeyValueRow {
   readonly key: Uint8Array;

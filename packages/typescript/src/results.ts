@@ -78,7 +78,8 @@ export interface PartOutcome<Part extends MultiPartResult | MultiReadPartResult>
   readonly code: number;
   /** The operation's result. Null if the operation is a check or has failed. */
   readonly result:
-    Exclude<Part['result'], { readonly type: 'getData' }> | (Extract<Part['result'], { readonly type: 'getData' }> & DataAccessors);
+    | Exclude<Part['result'], { readonly type: 'getData' }>
+    | (Extract<Part['result'], { readonly type: 'getData' }> & DataAccessors);
 }
 
 /** A change reported by a {@link WatchStream}. */

@@ -40,7 +40,8 @@ type UnaryWrite = Extract<
   { readonly type: 'create' | 'delete' | 'setData' | 'put' | 'multi' | 'setAcl' | 'setQuota' | 'removeQuota' }
 >;
 type UnaryWriteInput =
-  WithDataInput<Exclude<UnaryWrite, { readonly type: 'multi' }>> | { readonly type: 'multi'; readonly parts: readonly MultiPartInput[] };
+  | WithDataInput<Exclude<UnaryWrite, { readonly type: 'multi' }>>
+  | { readonly type: 'multi'; readonly parts: readonly MultiPartInput[] };
 
 function writeOf(operation: UnaryWriteInput): UnaryWrite {
   if (operation.type === 'multi') return multiOperation(operation.parts);

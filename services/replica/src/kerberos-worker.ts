@@ -29,7 +29,8 @@ export interface KerberosRequest {
 
 /** `failure` is null if the library could not be called. */
 export type KerberosOutcome<Value> =
-  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly failure: GssFailure | null; readonly message: string };
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly failure: GssFailure | null; readonly message: string };
 
 function outcomeOf({ task, token, input }: KerberosRequest): KerberosOutcome<unknown> {
   try {

@@ -5,7 +5,14 @@ import type { Workload } from '../workloads';
  * `zookeeper-java` and `zookeeper-node` use real client libraries.
  */
 export type Protocol =
-  'grove' | 'grove-unary' | 'grove-zookeeper' | 'zookeeper' | 'etcd' | 'grove-client' | 'zookeeper-java' | 'zookeeper-node';
+  | 'grove'
+  | 'grove-unary'
+  | 'grove-zookeeper'
+  | 'zookeeper'
+  | 'etcd'
+  | 'grove-client'
+  | 'zookeeper-java'
+  | 'zookeeper-node';
 
 /** Credentials and TLS settings for a connection. */
 export interface ConnectionAuth {

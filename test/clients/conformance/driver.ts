@@ -168,7 +168,16 @@ export class Client extends Handle<{ readonly clusterId: string | null }> {
   /** Calls an operation that creates an object. `id` identifies the request, as in `call`. */
   open<
     Op extends
-      'watch' | 'polledWatch' | 'cache' | 'discover' | 'lock' | 'register' | 'lead' | 'observeLeader' | 'queueTake' | 'doubleBarrier',
+      | 'watch'
+      | 'polledWatch'
+      | 'cache'
+      | 'discover'
+      | 'lock'
+      | 'register'
+      | 'lead'
+      | 'observeLeader'
+      | 'queueTake'
+      | 'doubleBarrier',
   >(op: Op, fields: Arguments<Op>): Pending<Handle<ClientOperations[Op][1]>> {
     const request = this.call(op, fields);
     const handle = request.then((result) => new Handle(this.driver, request.id, result));

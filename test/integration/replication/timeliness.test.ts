@@ -121,8 +121,7 @@ test.concurrent('P14: sessions survive if all replicas freeze for longer than th
     // An expiry that was proposed on waking up would commit before these writes.
     for (const { client } of holders) await client.create('/alive-', '', { ephemeral: true, sequential: true });
     expect(holders.map(({ client }) => client.state)).toEqual(['CONNECTED', 'CONNECTED', 'CONNECTED']);
-  }),
-);
+  }));
 
 test.concurrent('a session expires on time if its client dies together with its follower', () =>
   withScene('direct', async ({ cluster, leader, followers: [follower], owned }) => {
@@ -137,8 +136,7 @@ test.concurrent('a session expires on time if its client dies together with its 
     await until('the session expires', WAIT_MS, async () => (await observer.exists('/ephemeral')) === null);
     expect(performance.now() - startMs).toBeGreaterThan(0.9 * SESSION_TIMEOUT_MS);
     expect(performance.now() - startMs).toBeLessThan(SESSION_TIMEOUT_MS + TIMELINESS_MS);
-  }),
-);
+  }));
 
 withShim('P14: idle ZooKeeper clients stay connected, and no client moves, if all disks stall for 6 s (needs a C compiler)', () =>
   withScene('direct', async (scene) => {

@@ -8,7 +8,16 @@ import type { ReferenceTimeline } from './backup-reference';
 import { invertBits, type SimulatedBucket } from './backup-storage';
 
 export type BackupInvariant =
-  'answer' | 'gap' | 'verification' | 'expiry' | 'purge' | 'name' | 'token' | 'head-rate' | 'liveness' | 'error';
+  | 'answer'
+  | 'gap'
+  | 'verification'
+  | 'expiry'
+  | 'purge'
+  | 'name'
+  | 'token'
+  | 'head-rate'
+  | 'liveness'
+  | 'error';
 export type BackupReport = (invariant: BackupInvariant, message: string) => void;
 
 /** Correct clocks differ by less than this. */

@@ -9,7 +9,8 @@ const MEMBERS_CACHE_MS = 10_000;
 type Query<M extends Method> = [method: M, request: RequestOf<M>, service: ServiceOf<M>];
 
 export type ReplicaResponse<M extends Method> = { readonly replica: number; readonly sentMs: number } & (
-  { readonly answer: ResponseOf<M>; readonly silence: null } | { readonly answer: null; readonly silence: ProbeFailure }
+  | { readonly answer: ResponseOf<M>; readonly silence: null }
+  | { readonly answer: null; readonly silence: ProbeFailure }
 );
 
 let known: readonly ClusterMember[] = [];

@@ -27,7 +27,8 @@ export interface SuperuserOptions {
 
 /** The authenticated identities, each as `scheme:id`, or the authentication error. */
 export type CallerResult =
-  { readonly ok: true; readonly identities: readonly string[] } | { readonly ok: false; readonly code: number; readonly message: string };
+  | { readonly ok: true; readonly identities: readonly string[] }
+  | { readonly ok: false; readonly code: number; readonly message: string };
 
 /**
  * Resolves a caller's identities on the replica that the caller is connected to. Only the resulting identities are written to the log and

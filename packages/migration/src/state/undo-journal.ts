@@ -6,7 +6,8 @@ const JOURNAL_BYTES_MAX = 256 * 1024 * 1024;
 
 /** A value from before a transaction. */
 export type Undo =
-  { readonly path: Uint8Array; readonly record: ZnodeRecord | null } | { readonly session: bigint; readonly timeoutMs: number | null };
+  | { readonly path: Uint8Array; readonly record: ZnodeRecord | null }
+  | { readonly session: bigint; readonly timeoutMs: number | null };
 
 interface Entry<Position> {
   /** The position that undoing the transaction restores. */

@@ -77,7 +77,8 @@ export interface ClientSettings extends Options<'client'>, Tuning<'client'> {
 
 /** The result of parsing flags and environment variables. */
 export type ConfigurationResult =
-  { readonly type: 'configuration'; readonly configuration: Configuration; readonly warnings: readonly string[] } | EarlyExit;
+  | { readonly type: 'configuration'; readonly configuration: Configuration; readonly warnings: readonly string[] }
+  | EarlyExit;
 
 /**
  * Reads and validates the settings from flags and `GROVE_*` environment variables. Flags take precedence.

@@ -2,7 +2,9 @@ import { SettingError } from '../storage/location';
 import { MomentError, momentOf } from './moment-text';
 
 export type Moment =
-  { readonly type: 'latest' } | { readonly type: 'zxid'; readonly zxid: number } | { readonly type: 'time'; readonly timeMs: number };
+  | { readonly type: 'latest' }
+  | { readonly type: 'zxid'; readonly zxid: number }
+  | { readonly type: 'time'; readonly timeMs: number };
 
 /** A write: its zxid and its cluster time. */
 export interface Point {

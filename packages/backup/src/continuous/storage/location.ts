@@ -4,7 +4,8 @@ import { cleanSetting } from '@grove/platform/setting-text';
 
 /** The location of a continuous backup. `prefix` has no leading or trailing slash, and may be empty. */
 export type Location =
-  { readonly type: 'directory'; readonly path: string } | { readonly type: 's3'; readonly bucket: string; readonly prefix: string };
+  | { readonly type: 'directory'; readonly path: string }
+  | { readonly type: 's3'; readonly bucket: string; readonly prefix: string };
 
 export interface S3Options {
   /** Null for Amazon S3. */
