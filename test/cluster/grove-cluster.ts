@@ -8,6 +8,7 @@ import { FatalProbeError, until } from './until';
 
 const START_MS = 30_000;
 const STOP_MS = 20_000;
+const LOG_TAIL_CHARS = 3_000;
 const STATUS_MS = 2_000;
 const STABLE_LEADER_FLAGS = { 'election-timeout-min-ms': 1_500, 'election-timeout-max-ms': 2_000 };
 
@@ -265,12 +266,16 @@ export class GroveCluster {
     // Polling takes CPU time from the starting replicas, so only one is polled at a time.
     const deadline = performance.now() + timeoutMs;
     for (const [index, id] of ids.entries()) {
-      await until(`replica ${id} is ready; log: ${this.logFile(id)}`, deadline - performance.now(), async () => {
+      await until(`replica ${id} is ready`, Math.round(deadline - performance.now()), async () => {
         for (const each of ids.slice(index)) {
           const end = this.member(each).process?.exitStatus ?? null;
           if (end !== null) throw new FatalProbeError(`replica ${each} exited: ${JSON.stringify(end)}\n${this.process(each).logTail()}`);
         }
         return (await fetch(this.httpUrl(id, '/readyz'), { signal: AbortSignal.timeout(STATUS_MS) })).ok;
+      }).catch((error: unknown) => {
+        if (error instanceof FatalProbeError) throw error;
+        // The test's cleanup may delete the logs.
+        throw new Error([String(error), ...ids.map((each) => this.readLog(each).slice(-LOG_TAIL_CHARS))].join('\n'));
       });
     }
   }
