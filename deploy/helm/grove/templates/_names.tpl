@@ -42,8 +42,7 @@ annotations:
 {{- end -}}
 
 {{/*
-The variable with the metadata of the Secrets that a pod creates. The chart does not render them, so no tool can replace their data.
-Argo CD can mistake them for its own by their instance label.
+The variable with the metadata of the Secrets that a pod creates. Argo CD can mistake them for its own by their instance label.
 */}}
 {{- define "grove.secretMetadataEnv" -}}
 {{- $annotations := set (include "grove.retained" . | fromYaml).annotations "argocd.argoproj.io/compare-options" "IgnoreExtraneous" -}}
